@@ -5,8 +5,8 @@ import MusterRabbit
 import MusterWire
 import Testing
 
-/// What agents do with brokers.
-@Suite(.timeLimit(.minutes(30)))
+/// What agents do with brokers. The tests take turns, because each runs several Erlangs.
+@Suite(.serialized, .timeLimit(.minutes(30)))
 struct BrokerTests {
     private static let classic = "[{<<\"jobs\">>, rabbit_classic_queue, whereis(init)}]"
 
@@ -68,6 +68,32 @@ struct BrokerTests {
                     "look", of: BrokerModule.text, .list([]), on: FakeBroker.node, cookie: "secret",
                     limit: .seconds(60))
             }
+        }
+    }
+
+    @Test(.enabled(if: FakeBroker.program != nil, "needs erl"))
+    func `a compilation outlasts the calls that wait for it, and happens once`() async throws {
+        // The compiler calls this module, which counts the call and waits for a file.
+        let gate = """
+            parse_transform(Forms, _) -> file:write_file("compiled", "x", [append]), wait(), Forms.
+            wait() -> filelib:is_file("go") orelse begin timer:sleep(20), wait() end.
+            """
+        let module = "-compile({parse_transform, gate}). -export([say/1]). say(_) -> ok."
+        try await FakeBroker.with(more: ["gate": gate]) { broker in
+            let runtime = ErlangRuntime(node: FakeBroker.node, port: broker.port, security: nil)
+            func call(_ text: String, _ name: String, limit: Duration) async throws -> ErlangTerm {
+                try await runtime.call(
+                    name, of: text, .list([]), on: FakeBroker.node, cookie: "secret", limit: limit)
+            }
+            _ = try await call(BrokerModule.text, "module", limit: .seconds(600))  // connects
+            for _ in 0..<2 {
+                await #expect(throws: ErlangProblem.self) {
+                    _ = try await call(module, "say", limit: .seconds(1))
+                }
+            }
+            try Data().write(to: URL(filePath: broker.folder + "/go"))
+            #expect(try await call(module, "say", limit: .seconds(600)) == .atom("ok"))
+            #expect(try String(contentsOfFile: broker.folder + "/compiled", encoding: .utf8) == "x")
         }
     }
 

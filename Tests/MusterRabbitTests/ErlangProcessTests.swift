@@ -9,7 +9,7 @@ struct ErlangProcessTests {
         let request = ErlangTerm.text(String(repeating: "a", count: 1 << 20))
         // The process gets 15 s more than the limit.
         let answer = await process.ask(limit: .seconds(-14)) { _ in request }
-        #expect(answer == .failure(.failed("erl has ended")))
+        #expect(answer == .failure(.failed("erl gave no answer in time, and was ended")))
     }
 
     @Test(.timeLimit(.minutes(30)))

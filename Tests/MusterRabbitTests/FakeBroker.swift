@@ -50,7 +50,15 @@ struct FakeBroker {
             if !process.isRunning { throw Problem.ended(process.out + process.err) }
             try await Task.sleep(for: .milliseconds(20))
         }
+        try await broker.compileAgentFunctions()
         return try await body(broker)
+    }
+
+    /// On a busy machine this takes longer than an agent waits for one answer.
+    private func compileAgentFunctions() async throws {
+        _ = try await ErlangRuntime(node: Self.node, port: port, security: nil).call(
+            "module", of: BrokerModule.text, .list([]), on: Self.node, cookie: "secret",
+            limit: .seconds(900))
     }
 
     private enum Problem: Error {

@@ -23,6 +23,8 @@ package final class ErlangProcess: Sendable {
         var number: Int64 = 0
         var waiting: [Int64: Waiting] = [:]
         var hasEnded = false
+        /// Whether it was ended because an answer was overdue.
+        var wasOverdue = false
         /// The beginning of what the process has printed since its last answer.
         var printed: [UInt8] = []
 
@@ -30,7 +32,7 @@ package final class ErlangProcess: Sendable {
         var end: String {
             let words = String(decoding: printed, as: UTF8.self)
                 .split(whereSeparator: \.isWhitespace).joined(separator: " ")
-            return "erl has ended"
+            return (wasOverdue ? "erl gave no answer in time, and was ended" : "erl has ended")
                 + (words.isEmpty ? "" : ": " + words.prefix(ErlangProcess.reasonMax))
         }
     }
@@ -163,8 +165,7 @@ package final class ErlangProcess: Sendable {
             }
             _ = poll(&ends, 2, 1000)
             if ends[1].revents != 0 { isPrinting = readPrinted() }
-            let now = Self.now
-            if state.withLock({ $0.waiting.contains { now > $0.value.deadline } }) { break }
+            if noteOverdueAnswer() { break }
             if ends[0].revents == 0 { continue }
             let count = Glibc.read(output, &chunk, chunk.count)
             if count < 0, errno == EINTR { continue }
@@ -173,6 +174,15 @@ package final class ErlangProcess: Sendable {
             guard take(from: &bytes) else { break }
         }
         finish()
+    }
+
+    /// - Returns: whether a request has waited beyond its deadline.
+    private func noteOverdueAnswer() -> Bool {
+        let now = Self.now
+        return state.withLock { state in
+            state.wasOverdue = state.waiting.contains { now > $0.value.deadline }
+            return state.wasOverdue
+        }
     }
 
     /// Reads what the process has printed, without waiting.

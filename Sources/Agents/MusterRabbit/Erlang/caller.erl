@@ -27,11 +27,29 @@ Parse = fun
     Next(Rest, [], [Form | Forms]);
   Next([Word | Rest], Words, Forms) -> Next(Rest, [Word | Words], Forms)
 end,
-Load = fun(Node, Module, Text) ->
+Compile = fun(Node, Module, Text) ->
   {ok, Words, _} = erl_scan:string(unicode:characters_to_list(Text)),
   Forms = [{attribute, 1, module, Module} | Parse(Words, [], [])],
-  {ok, Module, Code} = erpc:call(Node, compile, forms, [Forms, [return_errors]], 60000),
-  {module, Module} = erpc:call(Node, code, load_binary, [Module, "muster", Code], 60000)
+  {ok, Module, Code} = erpc:call(Node, compile, forms, [Forms, [return_errors]]),
+  {module, Module} = erpc:call(Node, code, load_binary, [Module, "muster", Code])
+end,
+%% A busy machine may compile for longer than a call can wait. So the calls share one compilation, and
+%% it goes on when their time is over.
+Load = fun(Node, Module, Text, Limit) ->
+  Name = list_to_atom(lists:concat([Module, " for ", Node])),
+  {_, Own} = spawn_monitor(fun() ->
+    case catch register(Name, self()) of
+      true -> Compile(Node, Module, Text);
+      _ ->
+        Running = monitor(process, Name),
+        receive {'DOWN', Running, _, _, End} -> End =:= noproc orelse exit(End) end
+    end
+  end),
+  receive
+    {'DOWN', Own, _, _, normal} -> loaded;
+    {'DOWN', Own, _, _, {Why, _Stack}} -> error(Why)
+  after Limit -> unfinished
+  end
 end,
 Knock = fun(Address, Port) ->
   case gen_tcp:connect(Address, Port, [], 2000) of
@@ -94,8 +112,11 @@ Handle = fun({_, Node, Cookie, Text, Function, Input, Limit, Patience}, Reply) -
       Module = list_to_atom("muster_" ++ integer_to_list(erlang:phash2(Text), 16)),
       case Call(Node, Module, Function, Input, Limit) of
         unknown ->
-          Load(Node, Module, Text),
-          Call(Node, Module, Function, Input, Limit);
+          Left = fun() -> max(0, Begin + Limit - erlang:monotonic_time(millisecond)) end,
+          case Load(Node, Module, Text, Left()) of
+            loaded -> Call(Node, Module, Function, Input, Left());
+            unfinished -> {failed, <<"it is still compiling the agent's functions">>}
+          end;
         Answer -> Answer
       end;
     _ -> Unreached(Node, erlang:monotonic_time(millisecond) - Begin)
