@@ -56,6 +56,15 @@ class SetupTests(Stops, unittest.TestCase):
         self.assertTrue(snapshots and "snapshot.0" not in snapshots, snapshots)
         self.edit_and_restart(node)
 
+    def test_a_running_server_whose_files_are_gone_does_not_count_until_they_are_back(self):
+        self.begin()
+        robbed, other = self.followers()
+        (robbed.data / "version-2").rename(robbed.home / "moved")
+        wait_for("status tells it", lambda: "version-2 is gone" in self.muster("status", code=None), every=1)
+        self.permit(other, code=6)
+        (robbed.home / "moved").rename(robbed.data / "version-2")
+        self.permit(other, "--wait")
+
     def test_data_without_a_number_gets_a_sentence(self):
         node = self.node("n1")
         (node.data / "version-2").mkdir()
