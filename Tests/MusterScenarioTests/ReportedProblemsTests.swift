@@ -70,6 +70,19 @@ import Testing
             "\(found.map(\.sentence))")
     }
 
+    @Test func `a voter that has joined since its blank start has not lost its data`() throws {
+        var scene = IncidentScene()
+        try scene.play([
+            "\(IncidentScene.threeVoters); restart n3; wait 20s; server n3 off; wait 30s"
+        ])
+        scene.runner.world.state.nodes.update(NodeID(unchecked: "n3")) { node in
+            // The agent lists a group as soon as it exists, before anything is applied.
+            for index in node.groups.indices { node.groups[index].applied = nil }
+            (node.blank, node.returned) = (true, node.started)
+        }
+        #expect(scene.problems == ["voterUnhealthy n3"], "\(scene.text)")
+    }
+
     @Test func `a server that has just come back gets time to open its replicas`() throws {
         var scene = IncidentScene()
         try scene.play([

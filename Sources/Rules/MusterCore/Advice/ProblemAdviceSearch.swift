@@ -100,8 +100,8 @@ struct ProblemAdviceSearch {
         -> Bool
     {
         let node = nodeState.identity.node
-        // Require a restart on this disk. A node that has joined during its first run has data by
-        // now, but its announcement still describes an empty disk.
+        // A node that has joined since its start has data by now, but its announcement still describes
+        // an empty disk. Without placement, its list of groups shows the join.
         let hasRestartedOnThisDisk = nodeState.returned != nil && nodeState.identity.start.value > 1
         // A server that answers again needs a moment to open its replicas.
         let isServerStarting =
@@ -110,7 +110,8 @@ struct ProblemAdviceSearch {
             hasRestartedOnThisDisk,
             moment - nodeState.started > cluster.lease, !isServerStarting,
             usesReplicaMoves
-                ? nodeState.problems.isEmpty && nodeState.drained == nil : nodeState.blank
+                ? nodeState.problems.isEmpty && nodeState.drained == nil
+                : nodeState.blank && nodeState.groups.isEmpty
         else { return false }
         func hasData(of group: GroupID) -> Bool {
             let selfReport = evidence.groups[group]?.members[node]?.own
@@ -120,9 +121,6 @@ struct ProblemAdviceSearch {
         }
         // With replica placement, check each group, because a disk that was rolled back may have
         // some replicas and lack others.
-        guard usesReplicaMoves || !nodeState.groups.map(\.group).contains(where: hasData) else {
-            return false
-        }
         return cluster.groups(of: node).contains { group in
             cluster.isVoter(node, in: group) && cluster.isMember(nodeState.identity, of: group)
                 && !hasData(of: group)
