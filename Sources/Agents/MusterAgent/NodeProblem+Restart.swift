@@ -6,6 +6,6 @@ extension NodeProblem {
         let permit = CommandText(
             "hold", node.text, options: ["--until-back", "--wait"], of: cluster)
         return
-            "ask for a permit with `\(permit)`, and restart its server if that command succeeds; the permit ends when the server is back"
+            "ask Muster whether its server may stop, with `\(permit)`, and restart the server if that command succeeds"
     }
 }

@@ -29,7 +29,8 @@ struct BrokerCheck: Sendable {
         for queue in try fields[4].elements() { classics.append(try ClassicQueue(queue)) }
     }
 
-    private var isCutOff: Bool { running.count <= brokers.count / 2 }
+    /// Whether it works together with at most half of the brokers.
+    var isCutOff: Bool { running.count <= brokers.count / 2 }
 
     private var cutOff: EngineCheck {
         .unavailable(

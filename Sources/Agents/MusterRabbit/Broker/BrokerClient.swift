@@ -55,6 +55,12 @@ final class BrokerClient: Sendable {
         return try Self.read { () throws(ErlangTerm.Mismatch) in try BrokerCheck(answer) }
     }
 
+    /// The queues that the other side of a partition lacks.
+    func unsharedQueues() async throws(ErlangProblem) -> UnsharedQueues {
+        let answer = try await call("unshared", .list([]))
+        return try Self.read { () throws(ErlangTerm.Mismatch) in try UnsharedQueues(answer) }
+    }
+
     /// Whether a half-declared stream would keep the broker from starting again.
     func hasStartBlocker() async throws(ErlangProblem) -> Bool {
         try await call("has_start_blocker", .list([])) == .atom("true")

@@ -75,6 +75,6 @@ struct EndangeredQueues: Sendable {
             "without the earlier disk of the broker, \(harms.sentence)",
             advice:
                 "\(others)stop the broker, mount that disk and restart the agent; if the disk is "
-                + "lost, give each queue up with `\(request)`")
+                + "lost, give the queues up with `\(request)`, with one --risk-group for each")
     }
 }

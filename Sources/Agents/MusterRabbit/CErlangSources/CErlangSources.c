@@ -15,6 +15,7 @@ static const unsigned char broker_module[] = {
 #embed "../Erlang/broker/own_groups.erl" suffix(,)
 #embed "../Erlang/broker/coordinator.erl" suffix(,)
 #embed "../Erlang/broker/empty_queues.erl" suffix(,)
+#embed "../Erlang/broker/partition.erl" suffix(,)
 #embed "../Erlang/broker/check.erl" suffix(,)
 #embed "../Erlang/broker/sizes.erl" suffix(,)
 #embed "../Erlang/broker/common.erl" suffix(,)

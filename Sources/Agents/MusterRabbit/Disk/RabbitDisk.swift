@@ -11,6 +11,7 @@ package struct RabbitDisk: Sendable {
     let node: NodeID
     /// Where the broker's folder may be, relative to the agent's. Empty is the agent's folder itself.
     let places: [String]
+    let log: BrokerLog
 
     private static let dataNames: Set = [
         "quorum", "coordination", "stream", "msg_stores", "schema.DAT",

@@ -24,6 +24,12 @@ package struct RabbitSettings: Sendable {
         values["MNESIA_DIR"] ?? "\(values["MNESIA_BASE"] ?? "/var/lib/rabbitmq/mnesia")/\(node)"
     }
 
+    /// Where a broker writes its log, unless `rabbitmq.conf` says otherwise.
+    package func log(of node: NodeID) -> BrokerLog {
+        BrokerLog(
+            path: values["LOGS"] ?? "\(values["LOG_BASE"] ?? "/var/log/rabbitmq")/\(node).log")
+    }
+
     private mutating func set(_ name: String, _ value: String) {
         if value.isEmpty { return }
         values[name.hasPrefix(Self.prefix) ? String(name.dropFirst(Self.prefix.count)) : name] =

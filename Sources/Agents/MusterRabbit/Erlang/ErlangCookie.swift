@@ -27,6 +27,13 @@ package struct ErlangCookie: Sendable {
         return String(cString: entry.pw_dir)
     }
 
+    /// Whether the file has the name that Erlang looks for, and permissions that Erlang refuses.
+    package var isTooOpenForErlang: Bool {
+        var state = stat()
+        return path.hasSuffix("/.erlang.cookie") && stat(path, &state) == 0
+            && state.st_mode & 0o077 != 0
+    }
+
     /// The first line of the file. As for Erlang, all its spaces belong to the cookie.
     func read() throws(ErlangProblem) -> String {
         let bytes: [UInt8]

@@ -5,19 +5,17 @@ internal import MusterWire
 extension BrokerSight {
     /// What a person should know about the broker.
     ///
-    /// - Parameter memory: the earlier observations.
+    /// - Parameters:
+    ///   - memory: the earlier observations.
+    ///   - unshared: nil unless the broker is cut off by a partition.
     func problems(
-        of own: NodeID, among roster: SortedMap<NodeID, MemberRecord>, after memory: QueueMemory
+        of own: NodeID, among roster: SortedMap<NodeID, MemberRecord>, after memory: QueueMemory,
+        unshared: UnsharedQueues?
     ) -> [NodeProblem] {
         let restart = NodeProblem.adviceToRestart(own, in: roster[own]?.cluster)
         var found = alarms.map { $0.problem(of: own) }
-        if !partitioned.isEmpty, nodes.count - partitioned.count <= nodes.count / 2 {
-            found.append(
-                NodeProblem(
-                    .alarm,
-                    "a partition of the network has cut the broker off from RabbitMQ's cluster. RabbitMQ does not end "
-                        + "that state when the network works again, and the two sides keep separate metadata",
-                    advice: "first make sure that the network works. Then \(restart)"))
+        if isCutOffByPartition {
+            found.append(unshared?.problem(of: own) ?? Self.problemOfPartition(restart: restart))
         }
         // A broker with an alarm gets no replicas, so only the first one reports what concerns all.
         if defects.contains(.startBlocker),
@@ -55,11 +53,13 @@ extension BrokerSight {
                     isAdmitted: roster[own]?.membership == .member))
         }
         guard isInMaintenance else {
-            let repair =
-                defects.contains(.memberWithoutFiles)
-                ? Self.adviceToCopyAgain(to: own, in: roster[own]?.cluster)
-                : "if the queue is still in use, \(restart)"
-            return found + problemsOfQueues(after: memory, repair: repair)
+            return found
+                + problemsOfQueues(after: memory) { queue in
+                    defects.contains(.memberWithoutFiles)
+                        ? Self.adviceToCopyAgain(to: own, in: roster[own]?.cluster)
+                        : "\(restart). "
+                            + Self.adviceToDropMember(of: queue, on: own)
+                }
         }
         // RabbitMQ has stopped its members on purpose.
         return found + [
@@ -71,6 +71,19 @@ extension BrokerSight {
                     "when the work is done, run `\(own.command("rabbitmq-upgrade")) revive` on its machine"
             )
         ]
+    }
+
+    /// Whether RabbitMQ has noted a partition in which this side has no majority.
+    var isCutOffByPartition: Bool {
+        !partitioned.isEmpty && nodes.count - partitioned.count <= nodes.count / 2
+    }
+
+    private static func problemOfPartition(restart: String) -> NodeProblem {
+        NodeProblem(
+            .alarm,
+            "a partition of the network has cut the broker off from RabbitMQ's cluster. RabbitMQ does not end "
+                + "that state when the network works again, and the two sides keep separate metadata",
+            advice: "first make sure that the network works. Then \(restart)")
     }
 
     /// The queues of all kinds, for a broker that is alone.
@@ -158,7 +171,18 @@ extension BrokerSight {
             + "and then `\(CommandText("release", own.text, of: cluster))`, so that the broker gets new copies"
     }
 
-    private func problemsOfQueues(after memory: QueueMemory, repair: String) -> [NodeProblem] {
+    private static func adviceToDropMember(of queue: QueueName, on own: NodeID) -> String {
+        let words = ["delete_member", "--vhost", queue.host, queue.queue, own.text]
+        let command = ([own.command("rabbitmq-queues")] + words.map(ShellWords.quoted)).joined(
+            separator: " ")
+        return
+            "If the member stays down after that, its files are damaged: while the queue's other members run, "
+            + "drop it with `\(command)`, and Muster adds a new one"
+    }
+
+    private func problemsOfQueues(after memory: QueueMemory, repair: (QueueName) -> String)
+        -> [NodeProblem]
+    {
         // A queue that is being declared or deleted has no running member for a moment.
         let stopped = queues.filter {
             $0.state == .stopped && memory.wasStopped($0.name.group)
@@ -170,7 +194,7 @@ extension BrokerSight {
                     + (stopped.count > 1
                         ? ", nor that of \(counted(stopped.count - 1, "other queue"))" : ""),
                 advice:
-                    "\(repair). Only if a client was just deleting the queue, delete it again instead"
+                    repair(first.name)
             )
         }
     }

@@ -14,7 +14,11 @@ extension RabbitExecutor {
         if (try? await client.hasStartBlocker()) == true {
             return .refused(BrokerSight.problemOfStartBlocker.sentence)
         }
-        return await askBroker { $0.beforeRestart(of: options.node) }
+        return await askBroker { check throws(ErlangProblem) in
+            let objection =
+                check.isCutOff ? try await client.unsharedQueues().objectionToRestart : nil
+            return objection ?? check.beforeRestart(of: options.node)
+        }
     }
 
     /// The outcome of a command that must not stop or reset the broker now; nil if it may.
@@ -41,9 +45,11 @@ extension RabbitExecutor {
         }
     }
 
-    private func askBroker(_ judge: (BrokerCheck) -> EngineCheck) async -> EngineCheck {
+    private func askBroker(_ judge: (BrokerCheck) async throws(ErlangProblem) -> EngineCheck) async
+        -> EngineCheck
+    {
         do throws(ErlangProblem) {
-            return judge(try await client.check())
+            return try await judge(try await client.check())
         } catch {
             return switch error {
             case .absent(let why), .starting(let why):

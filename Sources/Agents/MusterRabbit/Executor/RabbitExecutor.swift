@@ -18,7 +18,7 @@ package final class RabbitExecutor: Executor {
     private let protection = Mutex(ProtectionMemory())
     private let deletions = Mutex(DeletionWatch())
     private let exclusion = ExclusionCheck()
-    private let startTimer = StartTimer()
+    private let startWatch = StartWatch()
     private let cookies: CookieCheck
     let sizes = Mutex(Sizes())
     /// The start of the broker on this machine, for all commands that wait for it.
@@ -59,7 +59,7 @@ package final class RabbitExecutor: Executor {
             return try await unseen(error)
         }
         exclusion.reset()
-        startTimer.reset()
+        startWatch.reset()
         cookies.reset()
         try checkDisk(sight)
         try await noteData()
@@ -109,8 +109,10 @@ package final class RabbitExecutor: Executor {
     private func problems(of sight: BrokerSight, among roster: SortedMap<NodeID, MemberRecord>)
         async -> [NodeProblem]
     {
+        // Without an answer the general advice stands, and the check before the restart asks again.
+        let unshared = sight.isCutOffByPartition ? try? await client.unsharedQueues() : nil
         var problems = memory.withLock {
-            sight.problems(of: options.node, among: roster, after: $0)
+            sight.problems(of: options.node, among: roster, after: $0, unshared: unshared)
         }
         // A broker that is being started joins the others then.
         if starting.withLock({ $0 != nil }) { problems.removeAll { $0.code == .wrongServer } }
@@ -228,13 +230,12 @@ package final class RabbitExecutor: Executor {
         _ failure: ErlangProblem
     ) async throws(ExecutorProblem) -> NodeObservation {
         let isStarting = failure == .unfinishedStart
-        if !isStarting { startTimer.reset() }
         // Without the log, the general advice is still right.
         let others = isStarting ? try? await roster() : nil
         let problem = UnseenBroker(
             options: options, isKnown: folder.mark.engine != nil, cookies: cookies,
             roster: others ?? SortedMap(),
-            isStartSlow: isStarting && startTimer.noteStart(at: Self.now)
+            start: startWatch.note(isStarting: isStarting, at: Self.now)
         ).problem(failure)
         switch failure {
         case .absent:

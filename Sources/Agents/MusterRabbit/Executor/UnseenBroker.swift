@@ -11,17 +11,11 @@ struct UnseenBroker {
     let cookies: CookieCheck
     /// The nodes that Muster has now; empty if they are not known.
     let roster: SortedMap<NodeID, MemberRecord>
-    /// As `StartTimer` has it.
-    let isStartSlow: Bool
+    let start: StartWatch.Course
 
     func problem(_ failure: ErlangProblem) -> NodeProblem {
         switch failure {
-        case .absent(let why):
-            NodeProblem(
-                .serverDown, "\(Self.absence): \(why)",
-                advice: isKnown
-                    ? "start it; if it ends again, its log says why. If its data is damaged, treat its disk as lost, as Muster's guide to RabbitMQ describes"
-                    : "start it, or correct --rabbitmq and --rabbitmq-port")
+        case .absent(let why): problemOfAbsence(why)
         case .starting(let why):
             problemOfRefusedStart
                 ?? (failure == .unfinishedStart
@@ -51,6 +45,42 @@ struct UnseenBroker {
         options.security.map { "; also check --rabbitmq-tls, now \($0)" } ?? ""
     }
 
+    private func problemOfAbsence(_ why: String) -> NodeProblem {
+        let text = "\(Self.absence): \(why)"
+        guard isKnown else {
+            return NodeProblem(
+                .serverDown, text, advice: "start it, or correct --rabbitmq and --rabbitmq-port")
+        }
+        if options.cookie.isTooOpenForErlang {
+            return NodeProblem(
+                .serverDown,
+                "\(Self.absence), and Erlang does not start with a cookie file that others can access, as \(options.cookie.path) is",
+                advice:
+                    "if that is the broker's own file, run `chmod 400` on it; then start it, and read its log if it ends again"
+            )
+        }
+        if start == .failed { return problemOfFailedStart }
+        return NodeProblem(
+            .serverDown, text, advice: "start it; if it ends again, its log says why")
+    }
+
+    /// It stays the same while a service manager repeats the start, so that the finding keeps its beginning.
+    private var problemOfFailedStart: NodeProblem {
+        let cause = options.disk.log.bootFailure
+        let step =
+            cause == nil
+            ? "look for the cause in the broker's log, correct it,"
+            : "correct that error, which \(options.disk.log.path) has in full,"
+        return NodeProblem(
+            .serverDown,
+            "\(Self.absence), and its last start has failed" + (cause.map { ": \($0)" } ?? ""),
+            advice:
+                "\(step) and start it; only if the error is damaged data, stop the broker and move the folder "
+                + "\(options.disk.brokerFolder) to another place. The broker then joins again, and copies its quorum "
+                + "queues from the others. If a queue has no other copy, Muster reports that and waits for you"
+        )
+    }
+
     private var problemOfRefusedStart: NodeProblem? {
         // The next observation reports a cookie that cannot be read.
         guard case .refused(let other)? = (try? options.cookie.read()).map(cookies.lastAnswer)
@@ -75,7 +105,8 @@ struct UnseenBroker {
             record.liveness == .up && !record.problems.contains(where: \.code.meansServerFailure)
         }
         if absent.isEmpty || isAnyWorking {
-            guard isStartSlow else { return NodeProblem(.serverDown, why, advice: "wait") }
+            if start == .failed { return problemOfFailedStart }
+            guard start == .slow else { return NodeProblem(.serverDown, why, advice: "wait") }
             return NodeProblem(
                 .serverDown, "\(why), after more than two minutes",
                 advice: "if the broker's log shows no progress, restart it")

@@ -4,7 +4,7 @@
 -export([observe/1, started/1, names/1, record/1, claim/1, change/1, release/1, held/1,
   forget/1, join/1, join_coordinator/1, check/1, sizes/1, witnesses/1, last_copies/1, give_up/1,
   make_up/1, has_start_blocker/1, stranded/1, empty_queues/1, admits/1, locked_out/1,
-  module/1]).
+  unshared/1, module/1]).
 %% The advice of `muster status` names these.
 -export([finish_declarations/0, shrink_coordinator/1, restore_streams/0, dismiss/1]).
 

@@ -1,0 +1,53 @@
+internal import Glibc
+internal import MusterAgent
+internal import MusterModel
+
+/// The log file of a broker, which alone knows why a start has failed.
+package struct BrokerLog: Sendable {
+    package let path: String
+
+    /// The crash reports after a failed start take about 30 KB.
+    private static let tailBytes = 256 << 10
+    private static let linesMax = 40
+    private static let reasonBytesMax = 200
+
+    package init(path: String) { self.path = path }
+
+    /// RabbitMQ's words for the failure of the last start; nil if the end of the log shows none.
+    package var bootFailure: String? {
+        var state = stat()
+        guard stat(path, &state) == 0 else { return nil }
+        let offset = max(0, state.st_size - Self.tailBytes)
+        // The agent need not be allowed to read the log.
+        guard let bytes = try? LocalFile.read(path, first: Self.tailBytes, from: offset) else {
+            return nil
+        }
+        let lines = bytes.split(separator: UInt8(ascii: "\n")).map(Self.message)
+        guard let start = lines.lastIndex(of: "BOOT FAILED"),
+            !lines[start...].contains(where: { $0.hasPrefix("Server startup complete") })
+        else { return nil }
+        let paragraph = lines[(start + 1)...].prefix(Self.linesMax)
+            .drop { $0.isEmpty || $0.hasPrefix("===") || $0 == "Exception during startup:" }
+            .prefix { !$0.isEmpty }
+        return paragraph.isEmpty ? nil : Self.innermostCause(in: paragraph.joined(separator: " "))
+    }
+
+    /// A line without its time, level and process: `2026-01-01 10:00:00 [error] <0.223.0> MESSAGE`.
+    private static func message(_ line: ArraySlice<UInt8>) -> String {
+        let start = line.firstIndex(of: UInt8(ascii: ">")).map { $0 + 1 } ?? line.startIndex
+        return String(decoding: line[start...], as: UTF8.self)
+            .split(whereSeparator: \.isWhitespace).joined(separator: " ")
+    }
+
+    /// Each supervisor wraps the error of its child, and a stack may follow.
+    private static func innermostCause(in error: String) -> String {
+        var cause = error[...]
+        if let wrapper = cause.ranges(of: "failed_to_start_child,").last {
+            cause = cause[wrapper.upperBound...]
+        }
+        for end in ["}}}", ",[{"] {
+            if let found = cause.firstRange(of: end) { cause = cause[..<found.lowerBound] }
+        }
+        return String(cause.filter { $0 != "{" && $0 != "}" }).cut(toBytes: reasonBytesMax)
+    }
+}

@@ -1,0 +1,43 @@
+import Foundation
+import MusterRabbit
+import Testing
+
+/// The lines have the form of the log of RabbitMQ 3.10.8.
+@Suite struct BrokerLogTests {
+    private static let damagedFile = [
+        "BOOT FAILED", "===========", "Error during startup: {error,", "   {{shutdown,",
+        "     {failed_to_start_child,ra_log_sup,", "      {shutdown,",
+        "       {failed_to_start_child,ra_log_wal,",
+        "        {unknown_wal_file_format,<<0,0,0,0>>,0}}}}},",
+        "    {child,undefined,quorum_queues}}}", "", "  crasher:",
+    ]
+    private static let exception = [
+        "BOOT FAILED", "===========", "Exception during startup:", "",
+        "error:{badmatch,{error,eacces}}", "", "    rabbit:start/2, line 900",
+    ]
+
+    private func failure(in messages: [String]) throws -> String? {
+        let file = FileManager.default.temporaryDirectory.appending(path: "muster-log-\(UUID())")
+        let lines = messages.map { "2026-01-01 10:00:00.169446+00:00 [error] <0.223.0> \($0)\n" }
+        try Data(lines.joined().utf8).write(to: file)
+        defer { try? FileManager.default.removeItem(at: file) }  // a leftover does no harm
+        return BrokerLog(path: file.path()).bootFailure
+    }
+
+    @Test func `the innermost error of the last start is the cause`() throws {
+        #expect(
+            try failure(in: Self.exception + Self.damagedFile)
+                == "ra_log_wal, unknown_wal_file_format,<<0,0,0,0>>,0")
+        #expect(try failure(in: Self.exception) == "error:badmatch,error,eacces")
+    }
+
+    @Test func `a later start that has worked ends the failure`() throws {
+        let start = ["Server startup complete; 0 plugins started."]
+        #expect(try failure(in: Self.damagedFile + start) == nil)
+    }
+
+    @Test func `a log that is missing or cut off gives no cause`() throws {
+        #expect(BrokerLog(path: "/nonexistent/broker.log").bootFailure == nil)
+        #expect(try failure(in: ["BOOT FAILED"]) == nil)
+    }
+}
