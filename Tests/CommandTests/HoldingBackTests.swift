@@ -118,7 +118,7 @@ struct HoldingBackTests {
         let words = "without n4, g1 has 3 voters, but it must keep 4"
         try await expectHeldBack(scene, by: "floor", saying: words)
         let advice =
-            "or start a new node, which can replace n4\n"
+            "or start a new node, which can replace n4. When its agent runs, this finding shows the next step\n"
             + "  to do   if n4 does not return: to remove n4 nevertheless, run `muster remove n4 --below-floor --reason"
         let status = try await scene.muster("status").out
         #expect(status.contains(advice), "\(status)")

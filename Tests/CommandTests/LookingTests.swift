@@ -258,7 +258,7 @@ struct LookingTests {
             #expect(status.status == 3, "\(status.out)")
             let advised =
                 why
-                + "; start a new node, which can replace n3; to remove n3 nevertheless, run "
+                + "; start a new node, which can replace n3. When its agent runs, this finding shows the next step; to remove n3 nevertheless, run "
                 + "`muster remove n3 --below-floor --reason \"…\"`"
             let said =
                 "n3 asks to be removed, but is needed: "

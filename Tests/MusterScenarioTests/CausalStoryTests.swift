@@ -67,6 +67,13 @@ import Testing
         #expect(try await story(of: "n3", after: Self.three + script).count == 1)
     }
 
+    @Test func `a disk that moves have refilled is no part of the next story`() async throws {
+        let script =
+            Self.placed
+            + "request drain n4\nsilence n3\nwait 40s\ndisk n3\nwait 5m\ntrouble n3 serverDown\nwait 5s"
+        #expect(try await story(of: "n3", after: script).count == 1)
+    }
+
     @Test func `the story of a node leaves out the spreading of leaders`() async throws {
         let script = Self.placed + "found g2 n1 n2 n3\nfound g3 n1 n2 n3\nwait 5m"
         var stories = ""

@@ -206,16 +206,24 @@ extension EtcdExecutor {
     /// the log has the peer URLs, and the servers there know the client URLs too.
     func askNeighbours() async throws(EtcdClient.Problem) -> Neighbours {
         var last = EtcdClient.Problem.unreachable("none is known: give --etcd-other")
+        // A member that runs says more about the cause than one that is gone.
+        func note(_ failure: EtcdClient.Problem) {
+            switch (last, failure) {
+            case (.unreachable, _): last = failure
+            case (_, .unreachable): break
+            default: last = failure
+            }
+        }
         var asked: Set<String> = [options.endpoint]
         for url in client.others where asked.insert(url).inserted {
-            do throws(EtcdClient.Problem) { return try await ask(url) } catch { last = error }
+            do throws(EtcdClient.Problem) { return try await ask(url) } catch { note(error) }
         }
         for peer in await options.neighbours() where peer != options.peer && EtcdOptions.isURL(peer)
         {
             // A neighbour that is gone knows nothing.
             let found = (try? await client.clientURLs(knownAt: peer)) ?? []
             for url in found where asked.insert(url).inserted {
-                do throws(EtcdClient.Problem) { return try await ask(url) } catch { last = error }
+                do throws(EtcdClient.Problem) { return try await ask(url) } catch { note(error) }
             }
         }
         throw last

@@ -35,10 +35,12 @@ extension EtcdExecutor {
         var problem = problem(failure, "etcd at \(options.endpoint) cannot be observed")
         if problem.code == .other { problem.code = .unobserved }
         if let reason = failure.reason(withoutURL: options.endpoint) {
+            // Certificates often expire together. Without the URL, their nodes share one finding.
+            let server =
+                problem.code == .certificateInvalid ? "etcd" : "etcd at \(options.endpoint)"
             problem.text =
                 problem.code == .serverSilent
-                ? "etcd at \(options.endpoint) does not answer in time"
-                : "etcd at \(options.endpoint) cannot be observed: \(reason)"
+                ? "\(server) does not answer in time" : "\(server) cannot be observed: \(reason)"
         }
         guard folder.mark.member != nil else { throw .blocked(problem) }
         if problem.code != .serverSilent { return lastKnown(nil, problem) }

@@ -27,11 +27,11 @@ extension EtcdExecutor {
         case .another(let reason, let option):
             client.noteStray(own.member)
             throw .wrongServer(
-                "etcd at \(options.endpoint) is not of this node: \(reason)",
+                "the agent watches the wrong etcd, at \(options.endpoint): \(reason)",
                 advice: "correct \(option) of this agent")
         case .unknown(let reason):
             throw .wrongServer(
-                "etcd at \(options.endpoint) is not known to be of this node: \(reason)",
+                "the agent may watch the wrong etcd, at \(options.endpoint): \(reason)",
                 advice: "correct --etcd of this agent, or --etcd-peer if that is wrong")
         }
         if isForeign || !members.contains(where: { $0.id == own.member }) { return }

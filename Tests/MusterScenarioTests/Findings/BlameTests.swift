@@ -76,6 +76,20 @@ import Testing
         #expect(scene.findings.allSatisfy { $0.severity != .outage }, "\(scene.text)")
     }
 
+    @Test mutating func `two lost disks that take the majority are one finding`() throws {
+        try scene.play([
+            "\(IncidentScene.threeVoters)", "silence n2 n3; wait 15s; disk n2; disk n3; wait 1m",
+        ])
+        #expect(scene.problems == ["diskLost n2 n3"], "\(scene.text)")
+        #expect(!scene.text.contains("has another disk now"))
+    }
+
+    @Test mutating func `voters that only lag are no outage`() throws {
+        try scene.play(["\(IncidentScene.threeVoters)", "lag n2 100000; lag n3 100000; wait 30s"])
+        #expect(scene.findings.map(\.severity) == [.problem], "\(scene.text)")
+        #expect(scene.text.contains("too few voters keep up"))
+    }
+
     @Test mutating func `a forced recovery is the last step`() throws {
         try scene.play([
             "\(IncidentScene.threeVoters)", .stopServer(of: "n2"), .stopServer(of: "n3"),

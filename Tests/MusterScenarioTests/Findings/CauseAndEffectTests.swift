@@ -125,7 +125,7 @@ import Testing
         #expect(scene.problems == ["diskLost n2", "memberDown n3"])
         let worst = try #require(scene.findings.first).sentence
         #expect(
-            worst.contains(/start n3 again.*recover the group/) && !worst.contains("start n2"),
+            worst.contains(/start n3 again.*to go on alone/) && !worst.contains("start n2"),
             "\(worst)")
     }
 

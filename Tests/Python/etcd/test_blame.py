@@ -147,8 +147,8 @@ class BlameTests(BlameCase):
         self.follower.start([self.follower], "new", "--initial-cluster-token", "another")
         wait_for("it runs", self.follower.is_healthy)
         self.muster.agents[self.follower.name].send_signal(signal.SIGCONT)
-        sentence = f"belongs to the cluster {cluster()}, but the disk of this node is bound to {known}"
-        wait_for("status names both", lambda: sentence in self.output("status"))
+        pattern = rf"the cluster id on {self.follower.name} is {cluster()} .*, and Muster expects {known} "
+        wait_for("status names both", lambda: re.search(pattern, self.output("status")))
         self.assertNotIn("`muster status`", self.output("status"))
 
     def test_a_successor_that_cannot_start_is_the_only_problem(self):

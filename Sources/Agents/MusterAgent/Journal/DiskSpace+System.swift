@@ -15,7 +15,7 @@ extension DiskSpace {
         if free >= total / 20 || free >= 1 << 30 { return nil }
         return NodeProblem(
             .diskFull,
-            "only \(free >> 20) of \(total >> 20) MB are free on the file system of \(folder)",
+            "the file system of \(folder) is full or nearly full: \(free >> 20) of \(total >> 20) MB are free",
             advice: "free some space on that file system")
     }
 }

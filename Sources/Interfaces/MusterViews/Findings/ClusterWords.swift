@@ -76,6 +76,12 @@ struct ClusterWords {
             Wording(
                 "the network is partitioned: \(Self.words(links)), although the servers run",
                 ["check the routes, the firewalls and the host names between these machines"])
+        case .lostData where nodes.count > 1:
+            Wording(
+                "\(nodes.spaced) have started without the data that they had",
+                [
+                    "on each machine whose earlier disk still exists, stop the server and the agent, mount the disk, and start both"
+                ])
         case .lostData(let isBeingRepaired):
             Wording(
                 "\(nodes.spaced) has started without the data that it had",

@@ -221,7 +221,7 @@ extension FindingCode {
             FindingGuide(
                 meaning:
                     "The engine or a hook reports a dangerous condition, such as a memory limit.",
-                risk: "the node does not do all of its work",
+                risk: "the server may refuse or block clients, and Muster gives it no new replicas",
                 action: "Do what the finding says. It ends when the engine reports it no longer.")
         case .reportContradicted:
             FindingGuide(
@@ -285,7 +285,7 @@ extension FindingCode {
             FindingGuide(
                 meaning:
                     "Copies or leaderships have failed on a node, so it gets none for a while.",
-                risk: "the other nodes carry more",
+                risk: "the other nodes have more of the replicas or leaders",
                 action: "Remove the cause that the finding names. Muster then tries the node again."
             )
         case .diskStaysFull:

@@ -161,7 +161,8 @@ struct GroupWords {
 
     private func recovery(from source: NodeID?) -> Remedy {
         Remedy(
-            "if disks are lost, recover the group\(source.map { " from \($0)" } ?? "") with the tools of the engine, then run",
+            "if disks are lost, force \(source?.text ?? "one member") to go on alone with the tools of the engine (for etcd: take a backup, and start it once with --force-new-cluster). "
+                + "Muster shows afterwards how to add the others again. To make it accept the recovered group, run",
             CommandText(.adopt(node: nil), of: context.named)
         ).asLastResort
     }
@@ -173,7 +174,9 @@ struct GroupWords {
             case .stopped(let node): stopped.append(node)
             case .onOtherDisk(let node):
                 ways.append(
-                    "\(node) has another disk now; give it its earlier one if that still exists")
+                    .guess(
+                        "\(node) has another disk now; give it its earlier one if that still exists"
+                    ))
             case .reporting(let node, let problem):
                 if !reported.contains(where: problem.isSame) {
                     ways.append(.guess("\(node): \(problem.sentence)"))
@@ -203,9 +206,13 @@ struct GroupWords {
                 "only a request removes \($0), so if its server is gone for good, see",
                 CommandText("remove", $0.text, options: ["--dry-run"], of: context.named))
         }
+        let consequence =
+            health.toleratedFailures < 0 && context.symptom.severity != .loss
+            ? "its leader reaches a majority, but too few voters keep up, so writes may be slow or time out"
+            : "one more failure \(nextFailure(health))"
         return Wording(
             "has \(health.healthy.count) of \(health.voters.count) voters healthy (unhealthy: \(context.symptom.nodes.spaced)); "
-                + "one more failure \(nextFailure(health))",
+                + consequence,
             warnings.map(\.asUrgent) + (isEachStopped ? starts : context.serverChecks) + checksOfLag
                 + context.requests + [dryRun].compactMap(\.self),
             detail: troubles)

@@ -111,8 +111,10 @@ struct NodeWords {
         case .removedByOthers:
             Wording(
                 "\(symptom.nodes.spaced) \(symptom.nodes.count == 1 ? "was" : "were") removed outside of Muster, and Muster accepts that",
-                requests.map { $0.prefixed(by: "if that was a mistake") }
-                    + (requests.isEmpty ? [] : ["otherwise, start a new node in its place"]),
+                requests
+                    + (requests.isEmpty
+                        ? []
+                        : ["if a removed machine is not to return, start a new node in its place"]),
                 detail: requests.isEmpty ? nil : Self.rejoining)
         case .held(let hold): held(hold)
         case .permitted(let permit): permitted(permit)
@@ -183,7 +185,7 @@ struct NodeWords {
         }
         let returning =
             context.state.isPlaced && change.reason == .silence
-            ? "it then keeps the replicas that have not moved yet, so either its return or the moves repair its groups"
+            ? "it then keeps the replicas that have not moved yet"
             : "if its removal completes nevertheless, Muster stops its server"
         return
             "\(cause). Muster has begun to remove \(node). It is safe to start it with its disk: \(returning)"
@@ -193,10 +195,12 @@ struct NodeWords {
         let dryRun = CommandText("remove", node.text, options: ["--dry-run"], of: context.named)
         let hold = CommandText("hold", node.text, options: ["--for", "1h"], of: context.named)
         return switch outlook {
-        case .removal(_, isPossible: true):
+        case .removal:
             "The other members can do without it. If you need more time for a repair, `\(hold)` delays the removal"
-        case .removal(_, isPossible: false):
-            "Its groups cannot do without it now, so Muster removes it only when another node can take its place. It uses a waiting node without a request only if the policy admits that node. `\(dryRun)` shows the reason"
+        case .replacement:
+            "Its groups cannot do without it now, so Muster removes it only when another node can take its place. `\(dryRun)` shows the reason"
+        case .noSuccessor:
+            "Its groups cannot do without it now, and another node takes its place only if you ask for that. `\(dryRun)` shows the reason"
         case .removalCancelled, .onlyByRequest, .open:
             "If it is gone for good, `\(dryRun)` shows what is possible now"
         }
@@ -247,11 +251,13 @@ struct NodeWords {
         symptom.severity == .planned ? [] : [step]
     }
 
-    private static func words(_ outlook: NodeCondition.Outlook) -> String {
+    /// What Muster will do with a node that stays down, as the end of a sentence.
+    static func words(_ outlook: NodeCondition.Outlook) -> String {
         switch outlook {
-        case .removal(let due, isPossible: false):
+        case .noSuccessor: "; Muster will not replace it by itself"
+        case .replacement(let due):
             "; unless it returns, Muster looks for a node to replace it from \(Messages.moment(due)) on"
-        case .removal(let due, isPossible: true):
+        case .removal(let due):
             "; unless it returns, Muster tries to remove it at \(Messages.moment(due))"
         case .removalCancelled: "; it remains a member, because its removal was cancelled"
         case .onlyByRequest: "; Muster does not remove it without a request"
@@ -265,7 +271,10 @@ struct NodeWords {
         if !problem.advice.isEmpty {
             let step: Remedy =
                 problem.unreached.isEmpty ? "\(problem.advice)" : .guess(problem.advice)
-            steps.append(reporters.count == 1 ? step.prefixed(by: "for \(node)") : step)
+            // Other problems of several nodes, such as an alarm, may have one step for the whole cluster.
+            let isForEach = reporters.count == 1 || problem.code.meansServerFailure
+            let place = "for \(reporters.count > 1 ? "each of " : "")\(reporters.spaced)"
+            steps.append(isForEach && !reporters.isEmpty ? step.prefixed(by: place) : step)
         }
         steps +=
             problem.addressChange == nil
@@ -278,7 +287,7 @@ struct NodeWords {
             detail: detail(of: problem))
         if problem.code == .certificateInvalid {
             wording.risk =
-                "whoever checks this certificate cannot connect, be it Muster's agent or another server"
+                "nobody who checks this certificate can connect. That is Muster's agent, and may also be your clients and the other servers"
         }
         if !symptom.stoppedServers.isEmpty {
             wording.detail = "the other members have no contact with this server either"
@@ -405,6 +414,7 @@ struct NodeWords {
         return Wording(
             cause,
             [
+                "keep clients away from \(node), and take a backup from it if they have written there",
                 "its server belongs to the wrong cluster: if its earlier data directory still exists, start the server with that",
                 "otherwise, if no other cluster needs this server, \(disk.sentence(of: node, then: ", and leave the server stopped: Muster then treats \(node) as a member that has lost its disk, and starts the server when it joins again"))",
             ], detail: detail)
@@ -413,7 +423,7 @@ struct NodeWords {
     /// An id of 64 bits is stored as a decimal number, but the logs of servers usually have it in hexadecimal.
     private static func quoted(clusterID id: String) -> String {
         guard let number = UInt64(id), number > UInt32.max else { return "\"\(id)\"" }
-        return "\"\(id)\" (hexadecimal \(String(number, radix: 16)))"
+        return "\(String(number, radix: 16)) (decimal \(id))"
     }
 
     private func emptyDisk(in group: GroupID, _ role: Role) -> Wording {

@@ -49,12 +49,12 @@ struct Remedy: Sendable, ExpressibleByStringInterpolation {
     /// Where or when to do it; nil if the sentence says that.
     private var circumstance: String?
 
-    /// What an override in the command gives up; nil if it has none that needs an explanation.
-    private var price: String?
+    /// What a reader has to know about the command, such as the price of an override; nil if there is nothing.
+    private var remark: String?
 
     /// The sentence for a line of its own, where it does not follow its cause.
     var instruction: String {
-        (circumstance.map { "\($0): \(sentence)" } ?? sentence) + (price.map { "; \($0)" } ?? "")
+        (circumstance.map { "\($0): \(sentence)" } ?? sentence) + (remark.map { "; \($0)" } ?? "")
     }
 
     init(stringLiteral sentence: String) { self.sentence = sentence }
@@ -73,8 +73,10 @@ struct Remedy: Sendable, ExpressibleByStringInterpolation {
                 CommandText(
                     $0.action, overrides: $0.overrides, riskedGroups: $0.riskedGroups, of: cluster))
             if $0.overrides.contains(.belowFloor) {
-                remedy.price =
+                remedy.remark =
                     "that leaves fewer voters than the policy wants, so prefer any other step"
+            } else if case .replace(let node, let successor) = $0.action, node == successor {
+                remedy.remark = "the name stands twice, because the node takes its own place"
             }
             return remedy
         }

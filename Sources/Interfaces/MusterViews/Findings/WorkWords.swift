@@ -184,7 +184,8 @@ extension Wording {
             }
             if !advice.contains(where: \.isReplacement) {
                 steps.append(
-                    "\(steps.isEmpty ? "" : "or ")start a new node, which can replace \(node)")
+                    "\(steps.isEmpty ? "" : "or ")start a new node, which can replace \(node). When its agent runs, this finding shows the next step"
+                )
             }
         }
         let background = Messages.background(refusal, state).map { "; " + $0 } ?? ""

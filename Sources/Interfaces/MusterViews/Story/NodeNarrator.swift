@@ -33,7 +33,7 @@ struct NodeNarrator {
                 .tells(
                     .init(
                         start:
-                            "\(node) appeared with another disk or process, which does not count while the earlier one may still run",
+                            "\(node) reported from another disk or process, so Muster first waited to see whether two machines use its name",
                         refusal: .identityConflict)),
             ]
         case .conflictEnded(let node): [.closes(.conflict(node)), verbatim]
@@ -131,6 +131,8 @@ struct NodeNarrator {
 
     private func down(_ node: NodeID) -> Happening {
         var sentence = "\(node) counted as down"
+        // A removal is scheduled all the same, but it would not happen at its time.
+        if context.scope.held.contains(node) || context.scope.isFrozen { return .says(sentence) }
         for case .removal(.scheduled(node, _, let due)) in context.decision.events {
             sentence += "; its removal was planned for \(Messages.moment(due))"
         }

@@ -10,6 +10,8 @@ package struct NodeSummary {
     private let view: NodeView
     /// The worst problem whose cause lies on the node.
     private let finding: FindingView?
+    /// The groups that lack the node for their majority.
+    private let lostGroups: [GroupID]
 
     /// Nil if the cluster does not know the node.
     package init?(of name: NodeID, in state: ClusterState, findings: [FindingView]) {
@@ -18,6 +20,10 @@ package struct NodeSummary {
         self.state = state
         self.view = view
         finding = findings.first { $0.severity != .notice && $0.nodes.contains(name) }
+        let losses = findings.flatMap(\.symptoms).filter {
+            $0.severity == .loss && $0.nodes.contains(name)
+        }
+        lostGroups = Set(losses.flatMap(\.groups)).sorted()
     }
 
     package var sentence: String {
@@ -39,11 +45,26 @@ package struct NodeSummary {
 
     private var recordedState: String {
         let problems = view.record.problems.present.filter(\.code.isTrouble).prefix(1).map {
-            "its agent \(view.record.liveness == .up ? "reports" : "last reported"): \($0.sentence)"
+            "its agent \(view.record.liveness == .up ? "reports" : "last reported"): \($0.text)"
         }
-        let causes = [change ?? removal, refusal, hold, drain].compactMap { $0 }
-        return (["\(name) is \(roles), and \(liveness)"] + causes + problems).joined(
+        let prospect = outlook.map(NodeWords.words) ?? ""
+        let work = change ?? (prospect.isEmpty ? outage ?? removal : nil)
+        let causes = [work, refusal, hold, drain].compactMap { $0 }
+        return (["\(name) is \(roles), and \(liveness)\(prospect)"] + causes + problems).joined(
             separator: "; ")
+    }
+
+    /// What the finding says that Muster will do with the node; nil unless it is down and waits for that.
+    private var outlook: NodeCondition.Outlook? {
+        guard change == nil, view.removal?.blocked == nil,
+            case .node(name, .down(_, let outlook, _))? = finding?.cause.condition
+        else { return nil }
+        return outlook
+    }
+
+    /// A lost majority matters more than a removal, which cannot happen without it.
+    private var outage: String? {
+        lostGroups.isEmpty ? nil : "there is no majority in \(Messages.names(lostGroups))"
     }
 
     private var roles: String {
@@ -80,6 +101,8 @@ package struct NodeSummary {
 
     private var removal: String? {
         if let blocked = view.removal?.blocked {
+            // `hold` says the same.
+            if blocked.code == .held, blocked.nodes == [name], hold != nil { return nil }
             let holds = Messages.holds(behind: blocked, state).map { "; " + $0 } ?? ""
             return "its removal is blocked: \(blocked.sentence)" + holds
         }

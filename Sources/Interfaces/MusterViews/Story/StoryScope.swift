@@ -27,6 +27,8 @@ struct StoryScope {
     private(set) var members: [GroupID: [Member]] = [:]
     private(set) var absences: [NodeID: Absence] = [:]
     private(set) var held: Set<NodeID> = []
+    /// Whether no node is removed, because too many are silent.
+    private(set) var isFrozen = false
     private var last = SequenceNumber(0)
     private let inputs = InputReader()
 
@@ -45,6 +47,7 @@ struct StoryScope {
             members = [:]
             absences = [:]
             held = []
+            isFrozen = false
         }
         last = entry.sequence
         for case .change(.started(let change, _)) in entry.decision.events
@@ -93,6 +96,8 @@ struct StoryScope {
             groupsBeingBalanced.remove(group)
         case .node(.held(let node, _)), .node(.stopAllowed(let node, _, _)): held.insert(node)
         case .node(.released(let node, _, _)): held.remove(node)
+        case .cluster(.frozen): isFrozen = true
+        case .cluster(.thawed): isFrozen = false
         case .request(.waits(let waiting)): waitingRequests[waiting.request.id] = waiting.request
         case .change(.ended(let node, _)): changes[node] = nil
         case .node(.joined(let node)):

@@ -66,9 +66,11 @@ struct WorkNarrator {
         case .ended(let group, let refusal?):
             let end =
                 (refusal.code == .superseded ? " was given up: " : " failed: ") + refusal.sentence
+            let movesOnlyLeader = scope.moves[group].map { $0.oldNode == nil && $0.newNode == nil }
+            let start = movesOnlyLeader == true ? "the change of the leader of" : "the move of"
             return [
                 .closes(.move(group)),
-                .tells(.init(start: "the move of", group: group, end: end, refusal: refusal.code)),
+                .tells(.init(start: start, group: group, end: end, refusal: refusal.code)),
             ]
         }
     }
@@ -105,6 +107,10 @@ struct WorkNarrator {
             ]
         case .doubtResolved(_, let node, let group, _):
             return [.continues(work(of: node, in: group))]
+        case .addressSettled(let node, nil):
+            return [
+                .says("Muster corrected the address of \(node) in the engine's list of members")
+            ]
         case .addressSettled: return [context.verbatim(.command(event))]
         case .failed, .reported, .observationAsked, .addressAsked: return []
         }
@@ -241,6 +247,9 @@ struct WorkNarrator {
             case .clear, .seed, .start, .catchUp, .stop, .done: nil
             }
         guard let result, result.isSeen || members == nil else { return [] }
-        return [.tells(.init(start: result.words, group: group, isResult: true))]
+        let told = Happening.tells(.init(start: result.words, group: group, isResult: true))
+        // With placement, a node on a new disk comes back by moves, and no join ends its episode.
+        let isBack = role == .voter && step != .transfer && scope.moves[group] != nil
+        return isBack ? [told, .closes(.outside(node))] : [told]
     }
 }

@@ -9,10 +9,12 @@ extension AvoidedNode: ResultObject {
     package var reason: String { distrust.refusal.sentenceWithCode }
 
     var sentence: String {
-        let what = kind == .replicas ? "get a replica" : "keep a leadership"
+        let what = kind == .replicas ? "get a replica" : "take over as a leader"
         let next =
-            isOnTrial ? "it is on trial" : "it gets none until \(Messages.moment(distrust.until))"
-        return "\(Messages.failures(of: node, distrust, to: what)); \(next)"
+            isOnTrial
+            ? "it is on trial" : "Muster tries again after \(Messages.moment(distrust.until))"
+        let purpose = kind == .leaderships ? "Muster wanted to spread the leaders evenly, but " : ""
+        return "\(purpose)\(Messages.failures(of: node, distrust, to: what)); \(next)"
     }
 
     package static let form = ResultForm<AvoidedNode>([

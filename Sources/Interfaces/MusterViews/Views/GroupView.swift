@@ -43,6 +43,13 @@ package struct GroupView: ResultObject {
     /// Without a leader's report, no voter counts as healthy. That does not mean that the group has failed.
     private var isUnknown: Bool { known?.condition == .unknown }
 
+    /// A leader whose agent is away sends no report, but the group has not lost that leader.
+    private var troubleLabel: String? {
+        guard let health, let code = health.refusalIfReportIsUnusable?.code else { return nil }
+        return code == .noLeader && health.condition == .works
+            ? "no report from its leader" : code.rawValue
+    }
+
     package static let form = ResultForm<GroupView>([
         .init("cluster", "the cluster's name", .wide) { $0.state.id },
         .init("group", "the group's name") { $0.id },
@@ -104,11 +111,11 @@ package struct GroupView: ResultObject {
             $0.group.closing != nil
         },
         .init(
-            "unusable", "the reason why the group cannot be changed at the moment",
-            title: "trouble", path: "code"
+            "unusable", "the reason why the group cannot be changed at the moment", .hidden
         ) {
             $0.health?.refusalIfReportIsUnusable
         },
+        .init("troubleLabel", "the same for people", title: "trouble") { $0.troubleLabel },
         .init("seq", "the newest decision of the cluster", .wide) { $0.state.head.sequence },
     ])
 }

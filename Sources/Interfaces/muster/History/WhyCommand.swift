@@ -185,7 +185,7 @@ private struct WhyPage: ResultObject {
         }
         if episode.hasEnded(before: findings) {
             lines += [
-                "", "the decisions above do not explain the problem below, which began after them",
+                "", "the problem below was first seen after these decisions",
             ]
         }
         return lines + findings.flatMap { [""] + $0.lines }

@@ -209,7 +209,8 @@ struct GroupSymptoms {
         }
         let removal = [withoutAgent].compactMap(\.self)
             .map {
-                Advice(.remove(node: $0), to: "remove \($0.text) if its server is gone for good")
+                Advice(
+                    .remove(node: $0), to: "remove \($0.text) if no server will run as that member")
             }
             .filter(examined.wouldBeAccepted)
         let permitted = health.healthy.filter { node in
@@ -218,11 +219,23 @@ struct GroupSymptoms {
         let condition = GroupCondition.unhealthyVoters(
             health, withoutAgent: removal.isEmpty ? withoutAgent : nil,
             mustNotStop: permitted.count > health.toleratedFailures ? permitted : [])
+        let hasMajority = health.toleratedFailures + unhealthy.count { onlyLags($0, in: id) } >= 0
         return symptom(
             .voterUnhealthy, id, condition,
-            health.toleratedFailures < 0 ? .loss : examined.severity(ofOutageOf: unhealthy),
-            nodes: unhealthy
+            hasMajority ? examined.severity(ofOutageOf: unhealthy) : .loss, nodes: unhealthy
         ).advising(removal).asking(for: unhealthy.map(Handwork.checkServer))
+    }
+
+    /// Whether nothing is known against an unhealthy voter except that it does not keep up. It still votes.
+    private func onlyLags(_ node: NodeID, in group: GroupID) -> Bool {
+        guard let nodeState = state.nodes[node], nodeState.liveness == .up,
+            !nodeState.reportsTrouble, state.isMember(nodeState.identity, of: group),
+            state.refusalIfWrongData(of: node) == nil
+        else { return false }
+        return switch VoterTrouble(of: node, in: group, state, examined.evidence) {
+        case .behind, nil: true
+        case .serverStopped, .outOfContact: false
+        }
     }
 
     /// The symptom of a working group whose leader's report cannot be used in a proof. Nil if the

@@ -88,22 +88,30 @@ struct InferredCauses {
     }
 
     /// The nodes that have lost their data, except those for which `NodeSymptoms` already tells the
-    /// operator what to do.
+    /// operator what to do. Nodes for which no request helps share a symptom.
     private var symptomsOfLostData: [Symptom] {
-        state.nodes.compactMap { node, nodeState in
-            guard nodeState.liveness == .up,
-                state.mustRejoinAsNewMember(nodeState) || state.waitsToRejoin(node),
-                state.refusalIfWrongData(of: node) == nil,
-                examined.advice(on: .disk(node)).isEmpty
-            else { return nil }
-            let isBeingRepaired = state.seats.all.contains {
-                $0.node == node && state.isInProgress($0)
-            }
-            return Symptom(
-                .diskLost, .inferred(.lostData(isBeingRepaired: isBeingRepaired)), nodes: [node],
-                since: nodeState.started
-            ).advising(isBeingRepaired ? [] : adviceOnLostData(of: node))
+        let symptoms = state.nodes.values.compactMap(symptomOfLostData)
+        let stranded = symptoms.filter(\.needsEarlierDisk)
+        guard var shared = stranded.first else { return symptoms }
+        shared.nodes = stranded.flatMap(\.nodes)
+        shared.since = stranded.compactMap(\.since).min()
+        return [shared] + symptoms.filter { !$0.needsEarlierDisk }
+    }
+
+    private func symptomOfLostData(of nodeState: NodeState) -> Symptom? {
+        let node = nodeState.identity.node
+        guard nodeState.liveness == .up,
+            state.mustRejoinAsNewMember(nodeState) || state.waitsToRejoin(node),
+            state.refusalIfWrongData(of: node) == nil,
+            examined.advice(on: .disk(node)).isEmpty
+        else { return nil }
+        let isBeingRepaired = state.seats.all.contains {
+            $0.node == node && state.isInProgress($0)
         }
+        return Symptom(
+            .diskLost, .inferred(.lostData(isBeingRepaired: isBeingRepaired)), nodes: [node],
+            since: nodeState.started
+        ).advising(isBeingRepaired ? [] : adviceOnLostData(of: node))
     }
 
     /// The request that repairs the node's groups without the lost data; empty if a manager would
@@ -116,5 +124,13 @@ struct InferredCauses {
                 .drain(node: node), to: "move its replicas to other nodes if that data is gone")
             : Advice(.replace(node: node, with: node), to: "let it join again if that data is gone")
         return [request].filter(examined.wouldBeAccepted)
+    }
+}
+
+extension Symptom {
+    /// Whether a node has lost its data, and Muster can do nothing about it.
+    fileprivate var needsEarlierDisk: Bool {
+        guard case .inferred(.lostData(isBeingRepaired: false)) = condition else { return false }
+        return advice.isEmpty
     }
 }

@@ -51,8 +51,12 @@ package enum NodeCondition: Sendable {
 
     /// What Muster will do with a node that stays down.
     package enum Outlook: Sendable {
-        /// `isPossible` says whether the rules would allow the removal now, without a successor.
-        case removal(at: Timestamp, isPossible: Bool)
+        /// The rules would allow the removal now, without a successor.
+        case removal(at: Timestamp)
+        /// Its groups need it, and the policy admits a successor.
+        case replacement(from: Timestamp)
+        /// Its groups need it, and a successor would need a request.
+        case noSuccessor
         case removalCancelled
         case onlyByRequest
         /// No removal is scheduled yet, or another symptom says what prevents the removal.
@@ -152,7 +156,13 @@ struct NodeSymptoms {
             case .removalDelay = wait.reason, case .time(let due) = wait.until
         else { return .open }
         let request = Advice(.remove(node: nodeState.identity.node), to: "")
-        return .removal(at: due, isPossible: examined.wouldBeAccepted(request))
+        if examined.wouldBeAccepted(request) { return .removal(at: due) }
+        return admitsSuccessor ? .replacement(from: due) : .noSuccessor
+    }
+
+    private var admitsSuccessor: Bool {
+        guard let policy = state.policy else { return false }
+        return policy.joinPolicy == .open || policy.listed.contains { !state.isMember($0) }
     }
 
     private var symptomsOfMembersWithoutAgent: [Symptom] {
