@@ -50,11 +50,16 @@ package struct FindingOutline: Sendable {
     /// Whether the cause may have begun before its first sighting.
     package var mayBeOlder: Bool { cause.since == nil && cause.firstSighting != nil }
 
+    private var isAboutSeveralLostDisks: Bool {
+        cause.code == .diskLost && cause.isInferred && nodes.count > 1
+    }
+
     /// Whether the effect tells something that the other lines of the finding do not.
     package func lists(_ effect: Symptom) -> Bool {
         switch effect.code {
         // An inferred cause sums up the symptoms from which it was inferred.
         case .memberDown, .networkPartition: !cause.isInferred
+        case .diskLost: !isAboutSeveralLostDisks
         // The agent says the same as the cause, in its own words.
         case .wrongServer: cause.code != .foreignData
         // A node that is away takes no replicas or leaders anyway.
@@ -73,6 +78,8 @@ package struct FindingOutline: Sendable {
     package func steps(of effect: Symptom) -> StepChoice? {
         // The displaced servers would end again if they were started first.
         if case .node(_, .hasDisplacedMajority) = cause.condition { return nil }
+        // The cause has the step for all lost disks.
+        if effect.code == .diskLost, isAboutSeveralLostDisks { return nil }
         // Other nodes with the same restored data are accepted together with the first one.
         if effect.code == .foreignData, !cause.advice.isEmpty { return nil }
         let isOnlyWayToMoreVoters = effect.code == .tooFewVoters && cause.advice.isEmpty

@@ -81,7 +81,7 @@ package enum JoinObstacle: Sendable {
         let away = group.voters.filter { voter in
             switch VoterTrouble(of: voter, in: id, state, evidence) {
             case .serverStopped, .outOfContact: state.changes[voter] == nil
-            case .behind, nil: false
+            case .behind, .campaigning, nil: false
             }
         }
         return away.isEmpty ? nil : .allVotersNeeded(in: id, away)

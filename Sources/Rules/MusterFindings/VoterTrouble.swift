@@ -7,6 +7,8 @@ package enum VoterTrouble: Sendable {
     case outOfContact
     /// The number of committed entries that it lacks; nil if the engine does not report that.
     case behind(entries: UInt64?)
+    /// Its leader reaches it, but it has stood for election a moment ago.
+    case campaigning
 
     /// Nil if the reports show none of these reasons.
     package init?(of voter: NodeID, in group: GroupID, _ state: ClusterState, _ evidence: Evidence)
@@ -25,6 +27,8 @@ package enum VoterTrouble: Sendable {
             self = .behind(entries: view.commit.value - match.value)
         } else if member.isCurrent == false {
             self = .behind(entries: nil)
+        } else if reports.members[voter]?.own?.state == .candidate {
+            self = .campaigning
         } else {
             return nil
         }

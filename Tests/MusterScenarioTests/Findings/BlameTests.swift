@@ -76,9 +76,10 @@ import Testing
         #expect(scene.findings.allSatisfy { $0.severity != .outage }, "\(scene.text)")
     }
 
-    @Test mutating func `two lost disks that take the majority are one finding`() throws {
+    @Test(arguments: ["disk n2; disk n3", "up n2 applied=0; up n3 applied=0; return n2 n3"])
+    mutating func `two lost disks that take the majority are one finding`(starts: String) throws {
         try scene.play([
-            "\(IncidentScene.threeVoters)", "silence n2 n3; wait 15s; disk n2; disk n3; wait 1m",
+            "\(IncidentScene.threeVoters)", "silence n2 n3; wait 40s; \(starts); wait 1m",
         ])
         #expect(scene.problems == ["diskLost n2 n3"], "\(scene.text)")
         #expect(!scene.text.contains("has another disk now"))

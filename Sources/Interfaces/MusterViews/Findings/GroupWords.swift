@@ -136,6 +136,8 @@ struct GroupWords {
                 "\(node) answers its leader, but lags behind"
                     + (entries.map { " by \($0) log entries" } ?? "")
                     + ", as with a slow disk or network"
+            case .campaigning:
+                "\(node) has missed its leader and called an election, as happens on a slow network. Each election can interrupt writes"
             case nil: nil
             }
         }
@@ -145,10 +147,9 @@ struct GroupWords {
     private var checksOfLag: [Remedy] {
         guard let evidence = context.snapshot.evidence else { return [] }
         let lagging = context.symptom.nodes.filter {
-            if case .behind? = VoterTrouble(of: $0, in: group, context.state, evidence) {
-                true
-            } else {
-                false
+            switch VoterTrouble(of: $0, in: group, context.state, evidence) {
+            case .behind, .campaigning: true
+            case .serverStopped, .outOfContact, nil: false
             }
         }
         if lagging.isEmpty { return [] }

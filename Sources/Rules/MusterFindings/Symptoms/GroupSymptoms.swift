@@ -230,11 +230,11 @@ struct GroupSymptoms {
     private func onlyLags(_ node: NodeID, in group: GroupID) -> Bool {
         guard let nodeState = state.nodes[node], nodeState.liveness == .up,
             !nodeState.reportsTrouble, state.isMember(nodeState.identity, of: group),
-            state.refusalIfWrongData(of: node) == nil
+            nodeState.strays.isEmpty, state.refusalIfWrongData(of: node) == nil
         else { return false }
         return switch VoterTrouble(of: node, in: group, state, examined.evidence) {
-        case .behind, nil: true
-        case .serverStopped, .outOfContact: false
+        case .behind, .campaigning: true
+        case .serverStopped, .outOfContact, nil: false
         }
     }
 

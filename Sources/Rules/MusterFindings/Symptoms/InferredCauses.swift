@@ -91,11 +91,21 @@ struct InferredCauses {
     /// operator what to do. Nodes for which no request helps share a symptom.
     private var symptomsOfLostData: [Symptom] {
         let symptoms = state.nodes.values.compactMap(symptomOfLostData)
-        let stranded = symptoms.filter(\.needsEarlierDisk)
-        guard var shared = stranded.first else { return symptoms }
-        shared.nodes = stranded.flatMap(\.nodes)
-        shared.since = stranded.compactMap(\.since).min()
+        let stranded = symptoms.filter(\.needsEarlierDisk).flatMap(\.nodes) + strandedOnOtherDisks
+        guard stranded.count > 1 else { return symptoms }
+        let shared = Symptom(
+            .diskLost, .inferred(.lostData(isBeingRepaired: false)), nodes: stranded.sorted(),
+            since: stranded.compactMap { state.nodes[$0]?.started }.min())
         return [shared] + symptoms.filter { !$0.needsEarlierDisk }
+    }
+
+    /// The members whose new disk is not empty, for example because their server has tried to start on it.
+    private var strandedOnOtherDisks: [NodeID] {
+        state.nodes.filter { node, nodeState in
+            nodeState.liveness == .up && nodeState.strays.isEmpty
+                && state.refusalIfWrongData(of: node)?.code == .storeChanged
+                && examined.advice(on: .node(node)).isEmpty
+        }.map(\.key)
     }
 
     private func symptomOfLostData(of nodeState: NodeState) -> Symptom? {
