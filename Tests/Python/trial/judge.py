@@ -32,6 +32,8 @@ class Judge:
         self.groups: dict[str, Group] = {}
         self.whole_since: float | None = None
         self.last_whole = 0.0
+        # The groups that were not whole at the latest look.
+        self.broken: dict[str, Group] = {}
         # When each group was last seen with a leader.
         self.last_led: dict[str, float] = {}
         # Since when each server has been ended, frozen or cut off.
@@ -62,7 +64,8 @@ class Judge:
             if groups:
                 self.groups = {name: group for name, group in self.groups.items() if name in groups and name not in self.installation.deleted}
             now = time.monotonic()
-            is_whole = groups and all(group.is_whole and not self.away_since.keys() & group.voters for group in groups.values())
+            self.broken = {name: group for name, group in groups.items() if not group.is_whole or self.away_since.keys() & group.voters}
+            is_whole = groups and not self.broken
             self.whole_since, self.last_whole = (self.whole_since or now, now) if is_whole else (None, self.last_whole)
 
     def known_away(self, at: float) -> set[str]:

@@ -115,7 +115,7 @@ class Trial:
             if well_since and self.judge.last_whole > well_since and now - well_since > 10:
                 return
             if well_since and now - well_since > 60:
-                self.judge.find(f"status is well, but the engine is not whole: {self.judge.groups}; away: {' '.join(self.judge.away_since)}")
+                self.judge.find(f"status is well, but the engine is not whole: {self.judge.broken}; away: {' '.join(self.judge.away_since)}")
                 return
             if not well_since and now - advised > WAIT_BEFORE_ADVICE:
                 person.follow_advice()
