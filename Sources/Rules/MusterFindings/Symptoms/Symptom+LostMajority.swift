@@ -15,6 +15,8 @@ extension Symptom {
         var running = health.voters.filter {
             health.participatingVoters.contains($0) || health.runningVoters.contains($0)
         }
+        // A server on another disk is not that voter.
+        running.removeAll { Self.isOnOtherDisk($0, in: id, state) }
         // A server that hangs explains the missing leader better than the network does.
         if running.count >= health.majoritySize { running.removeAll(where: state.isServerDown) }
         let away = health.voters.filter { !running.contains($0) }
@@ -47,11 +49,15 @@ extension Symptom {
         guard let nodeState = state.nodes[voter], nodeState.liveness == .up else {
             return .stopped(voter)
         }
-        if state.groups[group]?.member(voter)?.isOn(nodeState.identity.store) == false {
-            return .onOtherDisk(voter)
-        }
+        if isOnOtherDisk(voter, in: group, state) { return .onOtherDisk(voter) }
         let problem = nodeState.problems.first { $0.group == group && !$0.advice.isEmpty }
         return problem.map { .reporting(voter, $0) } ?? .stopped(voter)
     }
 
+    private static func isOnOtherDisk(_ voter: NodeID, in group: GroupID, _ state: ClusterState)
+        -> Bool
+    {
+        guard let store = state.nodes[voter]?.identity.store else { return false }
+        return state.groups[group]?.member(voter)?.isOn(store) == false
+    }
 }
