@@ -78,7 +78,7 @@ import Testing
         scene.runner.world.state.nodes.update(NodeID(unchecked: "n3")) { node in
             // The agent lists a group as soon as it exists, before anything is applied.
             for index in node.groups.indices { node.groups[index].applied = nil }
-            (node.blank, node.returned) = (true, node.started)
+            (node.blank, node.returned, node.groupsVersion) = (true, node.started, 2)
         }
         #expect(scene.problems == ["voterUnhealthy n3"], "\(scene.text)")
     }

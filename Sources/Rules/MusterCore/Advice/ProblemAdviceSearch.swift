@@ -100,9 +100,12 @@ struct ProblemAdviceSearch {
         -> Bool
     {
         let node = nodeState.identity.node
-        // A node that has joined since its start has data by now, but its announcement still describes
-        // an empty disk. Without placement, its list of groups shows the join.
+        // Require a restart on this disk. A node that has joined during its first run has data by
+        // now, but its announcement still describes an empty disk.
         let hasRestartedOnThisDisk = nodeState.returned != nil && nodeState.identity.start.value > 1
+        // After a restart it may have joined too. Its agent has then sent a new list of groups, but
+        // does not repeat that list when entries are applied.
+        let hasJoinedSinceStart = nodeState.groupsVersion > 1 && !nodeState.groups.isEmpty
         // A server that answers again needs a moment to open its replicas.
         let isServerStarting =
             nodeState.onsets?.recovery.map { moment - $0 <= cluster.lease } ?? false
@@ -111,7 +114,7 @@ struct ProblemAdviceSearch {
             moment - nodeState.started > cluster.lease, !isServerStarting,
             usesReplicaMoves
                 ? nodeState.problems.isEmpty && nodeState.drained == nil
-                : nodeState.blank && nodeState.groups.isEmpty
+                : nodeState.blank && !hasJoinedSinceStart
         else { return false }
         func hasData(of group: GroupID) -> Bool {
             let selfReport = evidence.groups[group]?.members[node]?.own
@@ -121,6 +124,9 @@ struct ProblemAdviceSearch {
         }
         // With replica placement, check each group, because a disk that was rolled back may have
         // some replicas and lack others.
+        guard usesReplicaMoves || !nodeState.groups.map(\.group).contains(where: hasData) else {
+            return false
+        }
         return cluster.groups(of: node).contains { group in
             cluster.isVoter(node, in: group) && cluster.isMember(nodeState.identity, of: group)
                 && !hasData(of: group)
