@@ -16,7 +16,7 @@ import Testing
         "error:{badmatch,{error,eacces}}", "", "    rabbit:start/2, line 900",
     ]
 
-    private func failure(in messages: [String]) throws -> String? {
+    private func failure(in messages: [String]) throws -> BootFailure? {
         let file = FileManager.default.temporaryDirectory.appending(path: "muster-log-\(UUID())")
         let lines = messages.map { "2026-01-01 10:00:00.169446+00:00 [error] <0.223.0> \($0)\n" }
         try Data(lines.joined().utf8).write(to: file)
@@ -25,10 +25,12 @@ import Testing
     }
 
     @Test func `the innermost error of the last start is the cause`() throws {
-        #expect(
-            try failure(in: Self.exception + Self.damagedFile)
-                == "ra_log_wal, unknown_wal_file_format,<<0,0,0,0>>,0")
-        #expect(try failure(in: Self.exception) == "error:badmatch,error,eacces")
+        let damage = try #require(try failure(in: Self.exception + Self.damagedFile))
+        #expect(damage.words == "ra_log_wal, unknown_wal_file_format,<<0,0,0,0>>,0")
+        #expect(damage.kind == .damagedData)
+
+        let other = try #require(try failure(in: Self.exception))
+        #expect(other.words == "error:badmatch,error,eacces" && other.kind == .other)
     }
 
     @Test func `a later start that has worked ends the failure`() throws {

@@ -6,6 +6,6 @@ extension NodeProblem {
         let permit = CommandText(
             "hold", node.text, options: ["--until-back", "--wait"], of: cluster)
         return
-            "ask Muster whether its server may stop, with `\(permit)`, and restart the server if that command succeeds"
+            "run `\(permit)`, which waits until the stop is safe and reserves it for you, and restart the server if that command succeeds"
     }
 }

@@ -1,6 +1,5 @@
 internal import Glibc
 internal import MusterAgent
-internal import MusterModel
 
 /// The log file of a broker, which alone knows why a start has failed.
 package struct BrokerLog: Sendable {
@@ -9,12 +8,11 @@ package struct BrokerLog: Sendable {
     /// The crash reports after a failed start take about 30 KB.
     private static let tailBytes = 256 << 10
     private static let linesMax = 40
-    private static let reasonBytesMax = 200
 
     package init(path: String) { self.path = path }
 
-    /// RabbitMQ's words for the failure of the last start; nil if the end of the log shows none.
-    package var bootFailure: String? {
+    /// The failure of the last start; nil if the end of the log shows none.
+    package var bootFailure: BootFailure? {
         var state = stat()
         guard stat(path, &state) == 0 else { return nil }
         let offset = max(0, state.st_size - Self.tailBytes)
@@ -29,7 +27,7 @@ package struct BrokerLog: Sendable {
         let paragraph = lines[(start + 1)...].prefix(Self.linesMax)
             .drop { $0.isEmpty || $0.hasPrefix("===") || $0 == "Exception during startup:" }
             .prefix { !$0.isEmpty }
-        return paragraph.isEmpty ? nil : Self.innermostCause(in: paragraph.joined(separator: " "))
+        return paragraph.isEmpty ? nil : BootFailure(error: paragraph.joined(separator: " "))
     }
 
     /// A line without its time, level and process: `2026-01-01 10:00:00 [error] <0.223.0> MESSAGE`.
@@ -37,17 +35,5 @@ package struct BrokerLog: Sendable {
         let start = line.firstIndex(of: UInt8(ascii: ">")).map { $0 + 1 } ?? line.startIndex
         return String(decoding: line[start...], as: UTF8.self)
             .split(whereSeparator: \.isWhitespace).joined(separator: " ")
-    }
-
-    /// Each supervisor wraps the error of its child, and a stack may follow.
-    private static func innermostCause(in error: String) -> String {
-        var cause = error[...]
-        if let wrapper = cause.ranges(of: "failed_to_start_child,").last {
-            cause = cause[wrapper.upperBound...]
-        }
-        for end in ["}}}", ",[{"] {
-            if let found = cause.firstRange(of: end) { cause = cause[..<found.lowerBound] }
-        }
-        return String(cause.filter { $0 != "{" && $0 != "}" }).cut(toBytes: reasonBytesMax)
     }
 }

@@ -54,7 +54,7 @@ struct UnseenBroker {
         if options.cookie.isTooOpenForErlang {
             return NodeProblem(
                 .serverDown,
-                "\(Self.absence), and Erlang does not start with a cookie file that others can access, as \(options.cookie.path) is",
+                "\(Self.absence), and other users can access the cookie file \(options.cookie.path). Erlang does not start with such a file",
                 advice:
                     "if that is the broker's own file, run `chmod 400` on it; then start it, and read its log if it ends again"
             )
@@ -66,19 +66,36 @@ struct UnseenBroker {
 
     /// It stays the same while a service manager repeats the start, so that the finding keeps its beginning.
     private var problemOfFailedStart: NodeProblem {
-        let cause = options.disk.log.bootFailure
-        let step =
-            cause == nil
-            ? "look for the cause in the broker's log, correct it,"
-            : "correct that error, which \(options.disk.log.path) has in full,"
-        return NodeProblem(
-            .serverDown,
-            "\(Self.absence), and its last start has failed" + (cause.map { ": \($0)" } ?? ""),
-            advice:
-                "\(step) and start it; only if the error is damaged data, stop the broker and move the folder "
-                + "\(options.disk.brokerFolder) to another place. The broker then joins again, and copies its quorum "
-                + "queues from the others. If a queue has no other copy, Muster reports that and waits for you"
-        )
+        let (text, log) = ("\(Self.absence), and its last start has failed", options.disk.log)
+        let renewal =
+            "keep the broker stopped, and move the folder \(options.disk.brokerFolder) to another place. Muster then starts "
+            + "it empty, and it copies its quorum queues from the others. If it had the only copy of a queue, such as a "
+            + "classic one, Muster reports that and waits for you"
+        guard let failure = log.bootFailure else {
+            return NodeProblem(
+                .serverDown, text,
+                advice:
+                    "look for the cause in the broker's log, correct it, and start it; only if its data is damaged, \(renewal)"
+            )
+        }
+        return switch failure.kind {
+        case .damagedData:
+            NodeProblem(
+                .serverDown, "\(text), because its data is damaged (\(failure.words))",
+                advice: renewal)
+        case .portInUse:
+            NodeProblem(
+                .serverDown, "\(text), because one of its ports is in use (\(failure.words))",
+                advice:
+                    "stop the program that `ss -ltnp` shows at that port, or look for a second listener with that port in rabbitmq.conf; then start it"
+            )
+        case .other:
+            NodeProblem(
+                .serverDown, "\(text): \(failure.words)",
+                advice:
+                    "correct that error, which \(log.path) has in full, and start it; only if its data is damaged, \(renewal)"
+            )
+        }
     }
 
     private var problemOfRefusedStart: NodeProblem? {

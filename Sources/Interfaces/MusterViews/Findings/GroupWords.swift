@@ -162,7 +162,7 @@ struct GroupWords {
 
     private func recovery(from source: NodeID?) -> Remedy {
         Remedy(
-            "if disks are lost, force \(source?.text ?? "one member") to go on alone with the tools of the engine (for etcd: take a backup, and start it once with --force-new-cluster). "
+            "if disks are lost, force \(source?.text ?? "one member") to go on alone with the tools of the engine, after a backup. An example of such a tool is etcd's --force-new-cluster. "
                 + "Muster shows afterwards how to add the others again. To make it accept the recovered group, run",
             CommandText(.adopt(node: nil), of: context.named)
         ).asLastResort

@@ -416,7 +416,7 @@ struct NodeWords {
             [
                 "keep clients away from \(node), and take a backup from it if they have written there",
                 "its server belongs to the wrong cluster: if its earlier data directory still exists, start the server with that",
-                "otherwise, if no other cluster needs this server, \(disk.sentence(of: node, then: ", and leave the server stopped: Muster then treats \(node) as a member that has lost its disk, and starts the server when it joins again"))",
+                "otherwise, if no other cluster needs this server, \(disk.sentence(of: node, then: ", and leave the server stopped: Muster then treats \(node) as a member that has lost its disk, adds it again, and starts its server for that"))",
             ], detail: detail)
     }
 

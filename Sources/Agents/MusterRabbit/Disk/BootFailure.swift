@@ -1,0 +1,35 @@
+internal import MusterModel
+
+/// Why a start of RabbitMQ has failed.
+package struct BootFailure: Sendable {
+    /// The failures that have their own advice.
+    package enum Kind: Sendable {
+        case damagedData, portInUse, other
+    }
+
+    /// The innermost part of RabbitMQ's error.
+    package let words: String
+
+    private static let bytesMax = 200
+    /// The errors with which Ra refuses its write-ahead log.
+    private static let signsOfDamage = [
+        "wal_checksum_validation_failure", "unknown_wal_file_format",
+    ]
+
+    /// Each supervisor wraps the error of its child, and a stack may follow.
+    init(error: String) {
+        var cause = error[...]
+        if let wrapper = cause.ranges(of: "failed_to_start_child,").last {
+            cause = cause[wrapper.upperBound...]
+        }
+        for end in ["}}}", ",[{"] {
+            if let found = cause.firstRange(of: end) { cause = cause[..<found.lowerBound] }
+        }
+        words = String(cause.filter { $0 != "{" && $0 != "}" }).cut(toBytes: Self.bytesMax)
+    }
+
+    package var kind: Kind {
+        if Self.signsOfDamage.contains(where: { words.contains($0) }) { return .damagedData }
+        return words.contains("eaddrinuse") ? .portInUse : .other
+    }
+}
