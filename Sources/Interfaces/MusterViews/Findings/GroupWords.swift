@@ -162,8 +162,8 @@ struct GroupWords {
 
     private func recovery(from source: NodeID?) -> Remedy {
         Remedy(
-            "if disks are lost, force \(source?.text ?? "one member") to go on alone with the tools of the engine, after a backup. An example of such a tool is etcd's --force-new-cluster. "
-                + "Muster shows afterwards how to add the others again. To make it accept the recovered group, run",
+            "if disks are lost, take a backup, force \(source?.text ?? "one member") to go on alone with the tools of the engine "
+                + "(such as etcd's --force-new-cluster), and then let Muster accept the recovered group with",
             CommandText(.adopt(node: nil), of: context.named)
         ).asLastResort
     }
