@@ -117,6 +117,22 @@ import Testing
         #expect(problem.sentence.contains("events") && problem.sentence.contains("`muster move g1"))
     }
 
+    @Test(arguments: [UInt32(0), 3])
+    func `a missing server that only the engine counts is one problem`(needed: UInt32) throws {
+        let scene = try PlacedScene(nodes: 3, groups: 1)
+        var (state, inventory) = (scene.world.state, Inventory())
+        let (members, stranger) = (state.nodes.keys, NodeID(unchecked: "old"))
+        inventory.protected = [
+            ProtectedGroups("metadata store", copies: members, behind: [stranger], needed: needed)
+        ]
+        inventory.protected[0].belongsToEngine = true
+        state.nodes.update(members[0]) { $0.inventory = inventory }
+        let problems = ClusterProblems(
+            of: state, scene.world.evidence, now: scene.world.now, isAlone: false
+        ).findings.filter { $0.severity == .problem }
+        #expect(problems.map { $0.sentence.contains("counts the server old") } == [true])
+    }
+
     @Test func `a node that waits for its first replica needs no running server`() throws {
         var scene = try PlacedScene(nodes: 3, groups: 1)
         try scene.run("up n4", "wait 10s", "trouble n4", "trouble n3")

@@ -51,7 +51,7 @@ struct Onset {
 
     private func time(of condition: CopyCondition) -> Timestamp? {
         switch condition {
-        case .engineGroupAtRisk: firstReport(of: \.missingEngineMember)
+        case .engineGroupAtRisk, .unmanagedServerIsMissing: firstReport(of: \.missingEngineMember)
         case .engineGroupTooSmall: firstReport(of: \.smallEngineGroup)
         case .unplaced: firstReport(of: \.unplacedCopies)
         case .tooFewKeepUp, .behind: firstReport(of: \.laggingCopies)

@@ -16,6 +16,13 @@ struct ProtectedGroupWords {
                 context.symptom.severity == .planned
                     ? ["stop no other node until the work on held nodes is done"]
                     : context.serverChecks)
+        case .unmanagedServerIsMissing(let node, let group):
+            Wording(
+                "the \(group.name) counts the server \(node), which takes no part and has no running agent",
+                [
+                    "start \(node) again",
+                    "if it is gone for good, take it out of the cluster with the engine's own tool",
+                ])
         case .removedServerIsNeeded(let node):
             Wording(
                 "\(node) was removed and takes no part, but the engine counts its server until a majority has taken it out",

@@ -7,6 +7,8 @@ internal import MusterVerdicts
 package enum CopyCondition: Sendable {
     case engineGroupAtRisk(EngineGroupHealth)
     case engineGroupTooSmall(EngineGroupHealth)
+    /// One of the engine's own groups counts a server that takes no part, and that no other symptom is about.
+    case unmanagedServerIsMissing(NodeID, from: EngineGroupHealth)
     /// Muster has removed the node, but one of the engine's own groups has no majority without its server.
     case removedServerIsNeeded(NodeID)
     /// The engine has assigned these groups fewer copies than they want.
@@ -50,6 +52,7 @@ struct CopySymptoms {
         }
         let engineGroups = EngineGroupHealth.all(in: state)
         return symptomsOfRemovedServers(neededBy: engineGroups)
+            + symptomsOfUnmanagedServers(missingFrom: engineGroups)
             + (engineGroups.map(symptom) + symptomsOfUserGroups + symptomsOfNodes).compactMap(
                 \.self)
     }
@@ -66,10 +69,25 @@ struct CopySymptoms {
             }
     }
 
+    /// Muster neither starts nor removes a server that is none of its members, and the engine counts it for ever.
+    private func symptomsOfUnmanagedServers(missingFrom groups: [EngineGroupHealth]) -> [Symptom] {
+        groups.flatMap(\.missing).distinct.compactMap { node in
+            guard state.nodes[node]?.liveness != .up, !state.isMember(node),
+                state.membership(of: node) != .removed, !state.isInAnyGroup(node),
+                let group = groups.first(where: { $0.missing.contains(node) })
+            else { return nil }
+            return Symptom(
+                .serverDown, .copies(.unmanagedServerIsMissing(node, from: group)),
+                examined.severity(ofOutageOf: [node]), nodes: [node]
+            )
+            .asking(for: [.checkServer(node)])
+        }
+    }
+
     /// The symptom of an internal group of the engine that has no majority or tolerates no further
-    /// failure; nil if the group can spare a member.
+    /// failure; nil if the group can spare a member, or needs none.
     private func symptom(of group: EngineGroupHealth) -> Symptom? {
-        if group.spare > 0 { return nil }
+        if group.spare > 0 || group.needed == 0 { return nil }
         if group.missing.isEmpty, group.spare == 0 {
             return Symptom(.fragileGroup, .copies(.engineGroupTooSmall(group)), .notice)
         }

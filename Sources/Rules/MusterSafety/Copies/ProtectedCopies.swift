@@ -124,7 +124,9 @@ package struct ProtectedCopies: RuleComponent {
                 }
         }
         guard isObserved != true,
-            nodes.hasValue({ $0.inventory?.protected.contains { !$0.outlivesRemoval } ?? false }),
+            nodes.hasValue({
+                $0.inventory?.protected.contains { !$0.outlivesRemoval && $0.needed > 0 } ?? false
+            }),
             serverLiveness.refusalIfLeaderReaches(node) != nil
         else { return nil }
         return .protectedQuorum(node, "")
