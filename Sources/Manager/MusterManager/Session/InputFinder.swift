@@ -35,6 +35,11 @@ struct InputFinder: Sendable {
             starts[place] = first?.offset
             if let first { heardFrom = max(heardFrom ?? first.from, first.from) }
         }
+        if heardFrom == nil, heartbeatRanges.contains(where: { $0.range.lowerBound > .zero }) {
+            // All heartbeats have expired or are lost. The next one has to count as the end of a gap.
+            // Otherwise all other nodes would seem silent since their start.
+            heardFrom = Timestamp(milliseconds: SystemClock.wallMilliseconds()) - lookBack
+        }
         var found: [TakeoverOffsets] = []
         for request in requests {
             let partition = request.partition
