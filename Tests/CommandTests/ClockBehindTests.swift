@@ -6,7 +6,7 @@ import Testing
 struct ClockBehindTests {
     @Test func `a report counts although the newest heartbeat is a minute older`() async throws {
         try await Scene.withManager { scene in
-            try scene.sqlite("UPDATE records SET time = time - 60000 WHERE topic = 'heartbeats'")
+            try scene.sqlite("UPDATE records SET time = time - 60000", file: "muster.db-heartbeats")
             let report = Scene.event("groupObserved", Scene.report(learners: [4: 40], index: 8))
             try await scene.publish([Scene.nodeUp(4), report])
             try await scene.waitUntilDecided()

@@ -150,13 +150,8 @@ struct DevTests {
 
     /// Checks a back-test after the heartbeats were deleted. It derives them from the journal.
     private func checkAuditWithoutHeartbeats(_ muster: Muster, _ scene: Scene) async throws {
-        try scene.sqlite(
-            """
-            INSERT OR REPLACE INTO cuts SELECT topic, partition, max(offset) + 1, \
-            max(offset) + 1, max(time), 0 FROM records WHERE topic = 'heartbeats' \
-            GROUP BY partition;
-            DELETE FROM records WHERE topic = 'heartbeats'
-            """, file: "dev/muster.db")
+        try FileManager.default.removeItem(
+            at: scene.folder.appending(path: "dev/muster.db-heartbeats"))
         let blind = try await muster("backtest", "--policy", "patient.yaml", "-o", "json")
         #expect(blind.status == 0, "\(blind.err)")
         let assumed = try blind.json()

@@ -16,18 +16,23 @@ struct WrittenBytesTests {
         }
     }
 
-    @Test func `a heartbeat is durable when it is acknowledged, and takes less than 12 KB`()
-        async throws
-    {
+    /// The system writes a page that nobody synchronizes about twice a minute, however often it has changed.
+    @Test func `heartbeats wait for no disk, and change less than twice their size`() async throws {
         try await withTemporaryDirectory { directory in
             let (log, layer) = try await openWatchedLog(in: directory)
-            let before = writtenBytes(layer)
-            for _ in 0..<100 {
-                _ = try await log.append(record(String(repeating: "x", count: 500), in: heartbeats))
-                let isSynced = if case .sync = layer.recorded.steps.last { true } else { false }
-                #expect(isSynced)
+            let heartbeat = record(String(repeating: "x", count: 500), in: heartbeats)
+            _ = try await log.append(heartbeat)
+            let before = layer.recorded.steps.count
+            for _ in 0..<1000 { _ = try await log.append(heartbeat) }
+
+            var pages = Set<[Int]>()
+            for step in layer.recorded.steps.dropFirst(before) {
+                if case .sync = step { Issue.record("a heartbeat has waited for the disk") }
+                if case .write(let file, let offset, _) = step {
+                    pages.insert([file.rawValue, offset / 4096])
+                }
             }
-            #expect(writtenBytes(layer) - before < 100 * 12_000)
+            #expect((500_000..<1_000_000).contains(pages.count * 4096))
             await log.close()
         }
     }
@@ -65,7 +70,7 @@ struct WrittenBytesTests {
             #expect(try walBytes() > 20_000_000)
             flock(other, LOCK_UN)
             close(other)
-            for _ in 0..<2 { _ = try await log.append(record("beat", in: heartbeats)) }
+            for _ in 0..<2 { _ = try await log.append(record("up", in: events)) }
             #expect(try walBytes() <= 10_000_000)
             #expect(try await log.readAll(of: journal).count == 4)
             await log.close()

@@ -28,7 +28,7 @@ extension OpenAPIDocument {
             "operationId": "publish", "summary": "publish events",
             "description": .text(
                 "The HTTP binding of CloudEvents 1.0: binary, structured or batched. The answer comes "
-                    + "when all events are durable. If one is bad, none is published."),
+                    + "when the log has all events. If one is bad, none is published."),
             "parameters": .array(headers + [topic]),
             "requestBody": ["required": .flag(true), "content": content],
             "responses": .object([.init(name: "200", value: receipts)] + refusals),

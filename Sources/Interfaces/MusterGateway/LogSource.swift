@@ -35,7 +35,7 @@ package final class LogSource: Sendable {
         await archive.closeReaders(idleFor: .zero)
     }
 
-    /// Appends records in order, and passes on their results when all are durable or have failed.
+    /// Appends records in order, and passes on their results when all are stored or have failed.
     func append(
         _ records: [NewRecord],
         then take: @escaping @Sendable ([Result<Appended, LogError>]) -> Void

@@ -10,7 +10,7 @@ struct AppendGroup {
     private var heads: [TopicPartition: LogTable.Head] = [:]
     /// The ends of the partitions that the last commit has written to.
     private(set) var written: [TopicPartition: Int64] = [:]
-    private var version: Int64?
+    private var version: LogTable.Version?
     private var isDated = false
 
     init(_ table: LogTable, _ clock: AppendClock) {
@@ -36,6 +36,11 @@ struct AppendGroup {
         }
         written = [:]
         do throws(LogError) {
+            if submissions.contains(where: { $0.record.partition.topic == .heartbeats }),
+                try table.heartbeats?.lendIfPossible() == true
+            {
+                forget()
+            }
             return try table.write { () throws(LogError) in
                 try refresh()
                 return try submissions.map { submission throws(LogError) in
@@ -52,7 +57,7 @@ struct AppendGroup {
         if !isDated {
             // The wall clock of a new process may be behind that of the processes that write to the
             // log. Without this, the records of the new process would have times that are too old.
-            _ = clock.now(after: try table.newestHeartbeat())
+            _ = clock.now(after: try table.newest(of: table.partitions(of: .heartbeats)))
             isDated = true
         }
         let current = try table.version()

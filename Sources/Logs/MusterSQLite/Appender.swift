@@ -37,10 +37,11 @@ final class Appender: Sendable {
     func open() async throws(LogError) {
         try await queue.answer { [self] () throws(LogError) in
             try group.withLock { group throws(LogError) in
-                let database = try file.openForWriting(isDurable: true)
-                group = AppendGroup(
-                    LogTable(database, checkpointPages: file.options.checkpointPages),
-                    AppendClock(override: file.options.clock))
+                let table = try LogTable.withHeartbeats(
+                    file.openForWriting(.eachCommit), checkpointPages: file.options.checkpointPages)
+                // The first heartbeat tries again, and reports the error.
+                try? table.heartbeats?.renewAfterReboot()
+                group = AppendGroup(table, AppendClock(override: file.options.clock))
             }
         }
         scheduleUpkeep(Upkeep(), in: file.options.upkeepInterval)

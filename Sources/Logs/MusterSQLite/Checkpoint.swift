@@ -12,6 +12,7 @@ import Glibc
 final class Checkpoint {
     private let database: Database
     private let pagesMin: Int
+    private let commitsBefore: Int
     private let lock: Int32
 
     /// - Parameter pagesMin: the number of pages from which a checkpoint is worthwhile.
@@ -21,15 +22,16 @@ final class Checkpoint {
         lock = open(path, O_RDONLY | O_CLOEXEC)
         self.database = database
         self.pagesMin = pagesMin
+        commitsBefore = database.commitCount
         if lock < 0 || flock(lock, LOCK_EX | LOCK_NB) != 0 { return nil }
     }
 
     deinit { if lock >= 0 { close(lock) } }
 
     /// Runs the checkpoint after the commit. It is not necessary if another connection ran one just
-    /// before the commit.
+    /// before the commit, and not safe if the commit has written nothing.
     func run() {
-        if database.walPages < pagesMin { return }
+        if database.walPages < pagesMin || database.commitCount == commitsBefore { return }
         // An error is harmless: the commit is safe in the `-wal` file, and a later commit tries
         // again.
         try? database.checkpoint()

@@ -22,12 +22,14 @@ final class Database {
     }
 
     let file: LogFile
+    let mayWrite: Bool
     fileprivate let handle: OpaquePointer
     private let callbacks: Callbacks
 
     /// Opens the file without reading or changing its content.
     init(_ file: LogFile, mode: Mode) throws(LogError) {
         self.file = file
+        mayWrite = mode == .create
         var name = file.path
         var flags = SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE
         switch mode {
@@ -66,13 +68,18 @@ final class Database {
             handle,
             { context, _, _, pages in
                 guard let context else { return SQLITE_OK }
-                Unmanaged<Callbacks>.fromOpaque(context).takeUnretainedValue().walPages = Int(pages)
+                let callbacks = Unmanaged<Callbacks>.fromOpaque(context).takeUnretainedValue()
+                callbacks.walPages = Int(pages)
+                callbacks.commitCount += 1
                 return SQLITE_OK
             }, context)
     }
 
     /// The number of pages in the `-wal` file after the last commit of this connection.
     var walPages: Int { callbacks.walPages }
+
+    /// How many commits of this connection have added pages to the `-wal` file.
+    var commitCount: Int { callbacks.commitCount }
 
     /// Copies the `-wal` file into the main file, as far as readers allow it.
     func checkpoint() throws(LogError) {
@@ -129,11 +136,20 @@ final class Database {
             try execute("COMMIT")
             return answer
         } catch {
-            // After some errors SQLite has already rolled back. An error of this statement changes
-            // nothing.
-            if sqlite3_get_autocommit(handle) == 0 { try? execute("ROLLBACK") }
+            rollBack()
             throw error
         }
+    }
+
+    /// Ends the transaction without its changes, if one is open.
+    func rollBack() {
+        // After some errors SQLite has already rolled back. An error of this statement changes
+        // nothing.
+        if sqlite3_get_autocommit(handle) == 0 { try? execute("ROLLBACK") }
+    }
+
+    func hasTable(_ name: StaticString) throws(LogError) -> Bool {
+        try integer("SELECT count(*) FROM sqlite_schema WHERE name = '\(name)'") == 1
     }
 
     /// Whether the file was moved or deleted after it was opened. Then written records would be
@@ -143,6 +159,9 @@ final class Database {
         let code = sqlite3_file_control(handle, nil, SQLITE_FCNTL_HAS_MOVED, &moved)
         return code == SQLITE_OK && moved != 0
     }
+
+    /// The absolute path of the file, without symbolic links.
+    var path: String? { sqlite3_db_filename(handle, nil).map { String(cString: $0) } }
 
     /// The absolute path of the `-wal` file, which contains the last commits.
     private(set) lazy var walPath = sqlite3_db_filename(handle, nil)
@@ -181,6 +200,7 @@ final class Database {
 /// Owner: the connection, which releases it after closing the handle. Thread: the connection's.
 private final class Callbacks {
     var walPages = 0
+    var commitCount = 0
     private let patience: Duration
     private var start = ContinuousClock.now
 

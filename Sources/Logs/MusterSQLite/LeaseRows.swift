@@ -1,6 +1,5 @@
 import MusterLog
 import MusterModel
-import MusterRuntime
 
 /// The rows of the table `leases` from the view of one member, on one connection.
 ///
@@ -21,14 +20,23 @@ final class LeaseRows {
 
     private let table: LogTable
     private let member: Member
-    private let boot = String(
-        decoding: ProcessTable.read("/proc/sys/kernel/random/boot_id").prefix(36), as: UTF8.self)
+    private let boot: String
     private var renewed: ContinuousClock.Instant?
     private let joined = ContinuousClock.now
 
     init(_ database: Database, _ member: Member) {
         table = LogTable(database)
         self.member = member
+        boot = database.file.options.boot ?? ""
+    }
+
+    /// Whether a member of this boot looks for heartbeats only in the main file.
+    static func hasEarlierRelease(in database: Database) throws(LogError) -> Bool {
+        let found = try database.prepare(
+            "SELECT 1 FROM leases WHERE boot IN (?1, '') AND member NOT IN heartbeat_readers")
+        found.bind(1, copying: database.file.options.boot ?? "")
+        defer { found.reset() }
+        return try found.step()
     }
 
     /// Writes the member's row if it is due or missing. It can be missing because an earlier
@@ -72,7 +80,17 @@ final class LeaseRows {
         try table.write { () throws(LogError) in
             try renew.run()
             try drop.run()
+            try listAsHeartbeatReader()
         }
+    }
+
+    private func listAsHeartbeatReader() throws(LogError) {
+        guard try table.database.hasTable("heartbeat_readers") else { return }
+        let row = try table.database.prepare("INSERT OR IGNORE INTO heartbeat_readers VALUES (?1)")
+        row.bind(1, copying: member.name)
+        try row.run()
+        try table.database.execute(
+            "DELETE FROM heartbeat_readers WHERE member NOT IN (SELECT member FROM leases)")
     }
 
     /// Deletes the member's row.

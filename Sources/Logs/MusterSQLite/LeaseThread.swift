@@ -58,7 +58,7 @@ final class LeaseThread: Sendable {
             let isLeaving = leaving.isOpen
             do throws(LogError) {
                 if rows == nil {
-                    rows = LeaseRows(try file.openForWriting(isDurable: false), member)
+                    rows = LeaseRows(try file.openForWriting(.checkpoints), member)
                 }
                 if isLeaving {
                     try rows?.delete()

@@ -6,23 +6,32 @@ import MusterLog
 struct LogFile: Sendable {
     let path: String
     let options: SQLiteLog.Options
+    /// The id in the header, which tells the main file from that of the heartbeats.
+    var application = LogSchema.applicationID
+
+    /// When a connection waits for the disk. The numbers are those of `PRAGMA synchronous`.
+    enum Durability: Int64 {
+        /// A power cut may damage the file.
+        case none = 0
+        /// A power cut may undo the last commits.
+        case checkpoints = 1
+        case eachCommit = 2
+    }
 
     var url: String { "sqlite:\(path)" }
 
     /// Opens a connection that writes. If the file does not exist, an empty log is created.
     ///
-    /// - Parameter isDurable: whether each commit waits for the disk. False for advice, which a
-    ///   power cut may undo.
     /// - Throws: `notALog` and `incompatible`, which leave the file unchanged; `unsafePlace`; the
     ///   errors of `openForReading`.
-    func openForWriting(isDurable: Bool) throws(LogError) -> Database {
+    func openForWriting(_ durability: Durability) throws(LogError) -> Database {
         if access(path + SQLiteDraft.suffix, F_OK) == 0, access(path, F_OK) != 0 {
             throw .missing(
                 log: url,
                 reason: "it is half restored; wait until the restore has ended, run it again "
                     + "with the same backup, or move away \(path)\(SQLiteDraft.suffix)")
         }
-        let level: Int64 = isDurable ? 2 : 1
+        let level = durability.rawValue
         let database: Database
         do throws(LogError) {
             database = try Database(self, mode: .create)
@@ -120,7 +129,14 @@ extension LogFile {
     }
 
     private func check(application: UInt32, format: UInt32) throws(LogError) {
-        if application != LogSchema.applicationID {
+        if application == LogSchema.heartbeatsID, self.application != application {
+            throw .notALog(
+                log: url,
+                reason:
+                    "it has only the heartbeats of a log; give the path without \(HeartbeatFile.suffix)"
+            )
+        }
+        if application != self.application {
             throw .notALog(
                 log: url, reason: "it is the SQLite database of another application")
         }
@@ -139,7 +155,7 @@ extension LogFile {
         try database.execute("PRAGMA page_size = 4096")
         try database.transaction("BEGIN EXCLUSIVE") { () throws(LogError) in
             if try database.integer("SELECT count(*) FROM sqlite_schema") == 0 {
-                try LogSchema.create(in: database)
+                try LogSchema.create(in: database, application: application)
                 try database.execute(more)
             }
         }

@@ -18,12 +18,15 @@
 // - `leases`: the members of groups, which share the work (advisory). `expires` is in milliseconds
 //   of the clock that runs since `boot`. `boot` is empty if the member cannot read the boot id.
 //   The only member of a group lets its row expire.
+// - `heartbeat_loan`: at most one row, which says that the heartbeats are in a file of their own;
+//   see `HeartbeatRoute`. `heartbeat_readers` has the members of `leases` that know of that file.
+//   A log of an earlier version lacks both tables.
 // - `draft`: only in a file that a restore has made; see `SQLiteDraft`.
 //
 // The table `records` has row ids and a separate index for the offsets. Without row ids, the
 // records would be in the index itself. Each search would then read the complete records on its
 // way, and snapshots may have megabytes. A log of an earlier version keeps its table, which has the
-// same meaning. A page has 4 KiB, like a block of the file system: the commit of one heartbeat
+// same meaning. A page has 4 KiB, like a block of the file system: the commit of one record
 // writes at least two whole pages. A log of an earlier version keeps its larger pages.
 //
 // The first page of the main file contains the application id and the format from the beginning,
@@ -36,6 +39,8 @@ import MusterLog
 enum LogSchema {
     /// "Must" in ASCII. `file` and other programs show it.
     static let applicationID: UInt32 = 0x4D75_7374
+    /// "MusH", for the file of the heartbeats.
+    static let heartbeatsID: UInt32 = 0x4D75_7348
     /// Increased if older programs cannot use the new format.
     static let format = 1
 
@@ -50,7 +55,7 @@ enum LogSchema {
 
     /// Creates the tables. Must run in a transaction, in an empty file, and before the switch to
     /// WAL.
-    static func create(in database: Database) throws(LogError) {
+    static func create(in database: Database, application: UInt32) throws(LogError) {
         try database.execute(
             """
             CREATE TABLE topics (
@@ -87,7 +92,13 @@ enum LogSchema {
               expires INTEGER NOT NULL,
               PRIMARY KEY ("group", member)
             ) STRICT, WITHOUT ROWID;
-            PRAGMA application_id = \(applicationID);
+            CREATE TABLE heartbeat_loan (
+              token INTEGER NOT NULL,
+              boot TEXT NOT NULL,
+              end_offset INTEGER NOT NULL
+            ) STRICT;
+            CREATE TABLE heartbeat_readers (member TEXT PRIMARY KEY) STRICT, WITHOUT ROWID;
+            PRAGMA application_id = \(application);
             PRAGMA user_version = \(format);
             """)
     }

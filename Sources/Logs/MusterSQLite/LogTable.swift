@@ -2,7 +2,8 @@ import Glibc
 import MusterLog
 import MusterModel
 
-/// The SQL statements of a log on one connection. Each is prepared once.
+/// The SQL statements of a log on one connection. Each is prepared once. The statements about
+/// heartbeats run in the file that has them, which joins a transaction when it is first used there.
 ///
 /// Thread: the connection's.
 final class LogTable {
@@ -10,18 +11,40 @@ final class LogTable {
     /// The number of pages in the `-wal` file from which a write runs a checkpoint; nil: never.
     private let checkpointPages: Int?
     private var statements: [Statement?]
-    private var partitions: [Topic: Int32] = [:]
+    private var partitionCounts: [Topic: Int32] = [:]
+    /// nil if all records are in this file.
+    private(set) var heartbeats: HeartbeatRoute?
+    /// nil outside of transactions.
+    private var transaction: Transaction?
 
+    private struct Transaction {
+        let begin: String
+        /// The table with the heartbeats, which may be this one; nil before the first statement about them.
+        var ofHeartbeats: LogTable?
+        var checkpointOfHeartbeats: Checkpoint?
+    }
+
+    /// The statements of one file.
     init(_ database: Database, checkpointPages: Int? = nil) {
         self.database = database
         self.checkpointPages = checkpointPages
         statements = Array(repeating: nil, count: Query.allCases.count * Topic.allCases.count + 1)
     }
 
+    /// The statements of a main file and of the file with its heartbeats.
+    static func withHeartbeats(_ database: Database, checkpointPages: Int? = nil) throws(LogError)
+        -> LogTable
+    {
+        let table = LogTable(database, checkpointPages: checkpointPages)
+        table.heartbeats = try HeartbeatRoute(of: database)
+        return table
+    }
+
     /// The statements for one topic. The SQL contains the name of the topic, so the name is not
     /// bound at each call, and SQLite can use the partial index for compaction.
     enum Query: Int, CaseIterable {
-        case insert, insertMany, last, cut, saveCut, read, at, expired, delete, fresh, superseded,
+        case insert, insertWithChecksum, checksum, insertMany, last, cut, saveCut, read, at,
+            expired, delete, fresh, superseded,
             tombstones
 
         func text(_ topic: Topic) -> String {
@@ -29,6 +52,9 @@ final class LogTable {
             switch self {
             case .insert:
                 return "INSERT INTO records VALUES ('\(topic.name)', ?1, ?2, ?3, ?4, ?5, ?6)"
+            case .insertWithChecksum:
+                return "INSERT INTO records VALUES ('\(topic.name)', ?1, ?2, ?3, ?4, ?5, ?6, ?7)"
+            case .checksum: return "SELECT checksum \(place) AND offset = ?2"
             case .insertMany:
                 // With FAIL, SQLite keeps no journal to undo the first rows.
                 let rows = (0..<LogTable.rowsAtOnce).map {
@@ -83,7 +109,8 @@ final class LogTable {
         _ query: Query, _ partition: TopicPartition, _ numbers: Int64...
     ) throws(LogError) -> Statement {
         let place = query.rawValue * Topic.allCases.count + Int(partition.topic.rawValue)
-        let statement = try statement(at: place, query.text(partition.topic))
+        let statement = try table(of: partition.topic).statement(
+            at: place, query.text(partition.topic))
         statement.bind(1, Int64(partition.partition))
         for (index, number) in numbers.enumerated() { statement.bind(Int32(index + 2), number) }
         return statement
@@ -99,7 +126,12 @@ final class LogTable {
     }
 
     func insert(_ record: NewRecord, offset: Int64, time: Timestamp) throws(LogError) {
-        let statement = try statement(.insert, record.partition, offset, time.milliseconds)
+        let file = try table(of: record.partition.topic).database.file
+        let hasChecksum = file.application == LogSchema.heartbeatsID
+        let statement = try statement(
+            hasChecksum ? .insertWithChecksum : .insert, record.partition, offset, time.milliseconds
+        )
+        if hasChecksum { statement.bind(7, HeartbeatFile.checksum(of: record, at: time)) }
         let headers = HeaderCoding.encode(record.headers)
         try statement.run(binding: (4, record.key), (5, headers), (6, record.value))
     }
@@ -163,13 +195,9 @@ final class LogTable {
         return head
     }
 
-    /// The append time of the newest heartbeat; nil if there is none.
-    func newestHeartbeat() throws(LogError) -> Timestamp? {
-        let count = try topics().first { $0.topic == .heartbeats }?.partitions ?? 0
-        let newest = try (0..<count).map { partition throws(LogError) in
-            try head(of: TopicPartition(.heartbeats, partition)).newest
-        }
-        return newest.compactMap { $0 }.max()
+    /// The append time of the newest record of these partitions; nil if there is none.
+    func newest(of partitions: [TopicPartition]) throws(LogError) -> Timestamp? {
+        try partitions.map(head).compactMap(\.newest).max()
     }
 
     func range(of partition: TopicPartition) throws(LogError) -> Range<Offset> {
@@ -200,12 +228,20 @@ final class LogTable {
         return topics.sorted { $0.topic < $1.topic }
     }
 
-    /// Topics are cached, because their number of partitions never changes.
     func exists(_ partition: TopicPartition) throws(LogError) -> Bool {
-        if partitions[partition.topic] == nil {
-            for topic in try topics() { partitions[topic.topic] = topic.partitions }
+        try 0..<partitionCount(of: partition.topic) ~= partition.partition
+    }
+
+    func partitions(of topic: Topic) throws(LogError) -> [TopicPartition] {
+        try (0..<partitionCount(of: topic)).map { TopicPartition(topic, $0) }
+    }
+
+    /// Topics are cached, because their number of partitions never changes.
+    private func partitionCount(of topic: Topic) throws(LogError) -> Int32 {
+        if partitionCounts[topic] == nil {
+            for each in try topics() { partitionCounts[each.topic] = each.partitions }
         }
-        return 0..<(partitions[partition.topic] ?? 0) ~= partition.partition
+        return partitionCounts[topic] ?? 0
     }
 
     /// An error for damage that SQLite does not detect. Mostly two values contradict each other.
@@ -227,30 +263,81 @@ final class LogTable {
         try statement.run()
     }
 
-    /// A number that changes when another connection has committed.
-    func version() throws(LogError) -> Int64 {
+    // MARK: Transactions
+
+    /// Numbers that change when another connection has committed.
+    struct Version: Equatable {
+        let ofMainFile: Int64
+        /// nil while this connection uses no file of heartbeats.
+        let ofHeartbeats: Int64?
+    }
+
+    func version() throws(LogError) -> Version {
+        Version(
+            ofMainFile: try dataVersion(), ofHeartbeats: try heartbeats?.knownTable?.dataVersion())
+    }
+
+    private func dataVersion() throws(LogError) -> Int64 {
         let statement = try statement(at: statements.count - 1, "PRAGMA data_version")
         guard try statement.step() else { return 0 }
         defer { statement.reset() }
         return statement.integer(0)
     }
 
-    /// Runs `body` in a read transaction, so that it sees one state of the log.
+    /// Runs `body` in a read transaction, so that it sees one state of each file.
     func reading<Answer>(_ body: () throws(LogError) -> Answer)
         throws(LogError) -> Answer
     {
         try database.execute("BEGIN")
         // An error here is harmless: the next read transaction reports it.
         defer { try? database.execute("COMMIT") }
-        return try body()
+        return try includingHeartbeats("BEGIN", body)
     }
 
-    /// Runs `body` in a transaction with the write lock. Either all changes are committed, or none.
+    /// Runs `body` in a transaction with the write lock. Either all changes of a file are committed,
+    /// or none. After an error, only those of the heartbeats may be committed.
     func write<Answer>(_ body: () throws(LogError) -> Answer) throws(LogError) -> Answer {
-        let checkpoint = checkpointPages.flatMap { Checkpoint(database, pagesMin: $0) }
-        let answer = try database.transaction("BEGIN IMMEDIATE", body)
+        let checkpoint = dueCheckpoint()
+        let answer = try database.transaction("BEGIN IMMEDIATE") { () throws(LogError) in
+            try includingHeartbeats("BEGIN IMMEDIATE", body)
+        }
         checkpoint?.run()
         return answer
+    }
+
+    private func dueCheckpoint() -> Checkpoint? {
+        checkpointPages.flatMap { Checkpoint(database, pagesMin: $0) }
+    }
+
+    /// Ends the transaction that `body` may begin in the file of the heartbeats. That happens under the
+    /// lock of the main file, which therefore orders all writers.
+    private func includingHeartbeats<Answer>(_ begin: String, _ body: () throws(LogError) -> Answer)
+        throws(LogError) -> Answer
+    {
+        transaction = Transaction(begin: begin)
+        var joined: Database? {
+            transaction?.ofHeartbeats.flatMap { $0 === self ? nil : $0.database }
+        }
+        defer {
+            joined?.rollBack()
+            transaction = nil
+        }
+        let answer = try body()
+        try joined?.execute("COMMIT")
+        transaction?.checkpointOfHeartbeats?.run()
+        return answer
+    }
+
+    private func table(of topic: Topic) throws(LogError) -> LogTable {
+        guard topic == .heartbeats else { return self }
+        if let table = transaction?.ofHeartbeats { return table }
+        let table = try heartbeats?.table() ?? self
+        if let begin = transaction?.begin, table !== self {
+            transaction?.checkpointOfHeartbeats = table.dueCheckpoint()
+            try table.database.execute(begin)
+        }
+        transaction?.ofHeartbeats = table
+        return table
     }
 }
 

@@ -5,7 +5,7 @@ import MusterModel
 struct ReaderScan {
     private let table: LogTable
     /// The positions and the version of the log in the last search that found nothing.
-    private var seen: (generation: UInt64, version: Int64)?
+    private var seen: (generation: UInt64, version: LogTable.Version)?
     private var bytes = ReaderScan.bytesMin
 
     private static let bytesMin = 16 << 10

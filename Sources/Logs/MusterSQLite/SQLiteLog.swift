@@ -5,7 +5,8 @@ package import MusterModel
 import MusterRuntime
 import Synchronization
 
-/// The embedded backend: a log in one SQLite file. Each acknowledged append is durable. Several
+/// The embedded backend: a log in a SQLite file. Each acknowledged append is durable, except for the
+/// heartbeats of the last seconds (`HeartbeatRoute`). Several
 /// processes on one machine can use the file. `LogSchema` describes the tables for `sqlite3`.
 ///
 /// One queue writes, with one transaction for all waiting appends. Every reader has its own thread
@@ -30,6 +31,8 @@ package final class SQLiteLog: EventLog {
         package var isReadOnly = false
         /// The append times for tests; nil: the system's clock.
         package var clock: (@Sendable () -> Timestamp)?
+        /// The id of the machine's boot; nil if a sandbox hides it.
+        package var boot = Self.systemBoot
         /// How long a member that has died keeps its partitions.
         package var lease: Duration = .seconds(2)
         /// The interval of retention and compaction.
@@ -48,6 +51,11 @@ package final class SQLiteLog: EventLog {
         package var onCommit: (@Sendable (Int) -> Void)?
 
         package init() {}
+
+        private static let systemBoot: String? = {
+            let id = ProcessTable.read("/proc/sys/kernel/random/boot_id").prefix(36)
+            return id.isEmpty ? nil : String(decoding: id, as: UTF8.self)
+        }()
     }
 
     private init(_ file: LogFile) {
@@ -70,7 +78,7 @@ package final class SQLiteLog: EventLog {
         do throws(LogError) {
             try await log.queries.answer { () throws(LogError) in
                 try log.table.withLock { table throws(LogError) in
-                    table = LogTable(try file.openForReading())
+                    table = try LogTable.withHeartbeats(file.openForReading())
                 }
             }
         } catch {

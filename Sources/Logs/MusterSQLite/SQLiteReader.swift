@@ -25,7 +25,7 @@ final class SQLiteReader: LogReader {
         let result: Result<Void, LogError> = await withCheckedContinuation { waiting in
             BlockingThread.start { [self] in
                 do throws(LogError) {
-                    let table = LogTable(try file.openForReading())
+                    let table = try LogTable.withHeartbeats(file.openForReading())
                     waiting.resume(returning: .success(()))
                     run(ReaderScan(table), ChangeWatch(bell, walPath: table.database.walPath))
                 } catch {

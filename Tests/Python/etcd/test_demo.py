@@ -181,7 +181,7 @@ class DemoTests(DemoCase):
     def check_silence(self, part, journal):
         self.assertEqual(part["commands"], [])
         began = moment(part["began"])
-        with contextlib.closing(sqlite3.connect(f"file:{self.folder}/muster.db?mode=ro", uri=True)) as base:
+        with contextlib.closing(sqlite3.connect(f"file:{self.folder}/muster.db-heartbeats?mode=ro", uri=True)) as base:
             beats = [time / 1000 for (time,) in base.execute("SELECT time FROM records WHERE topic = 'heartbeats' ORDER BY time")]
         # No node was heard during this time.
         self.assertGreater(max(after - before for before, after in zip(beats, beats[1:]) if after > began), AGES)

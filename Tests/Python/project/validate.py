@@ -70,6 +70,8 @@ def check_asyncapi(specs):
 def check_log(path, specs):
     events = specs and Draft7Validator(json.loads((specs / "cloudevents.schema.json").read_text()))
     log = sqlite3.connect(f"{path.resolve().as_uri()}?mode=ro", uri=True)
+    if (heartbeats := pathlib.Path(f"{path}-heartbeats")).exists():
+        check_log(heartbeats, specs)
     for topic, partition, offset, headers, value in log.execute(
             "SELECT topic, partition, offset, headers, value FROM records ORDER BY topic, partition, offset"):
         label = f"{topic}/{partition}/{offset}"
