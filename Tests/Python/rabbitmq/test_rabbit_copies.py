@@ -114,23 +114,6 @@ class CopyTests(unittest.TestCase):
         risks = [word for name in names for word in ("--risk-group", name)]
         self.muster.request("replace", self.victim.name, "--with", self.victim.name, *risks, "--reason", "the disk is broken", cluster="mq")
 
-    def test_a_queue_that_only_the_small_side_of_a_partition_knows_forbids_the_restart(self):
-        if not is_old(self.first):
-            self.skipTest("with Khepri, a minority declares no queue")
-        self.victim.evaluate("[erlang:disconnect_node(Node) || Node <- nodes()]")
-        until("status names the partition", lambda: "a partition of the network" in self.status())
-        self.declares({"legacy": SINGLES["legacy"]})
-        until("status names the queue", lambda: "queues of its own, such as legacy" in self.status())
-        until("the queue has its members", self.is_whole)
-        permit = ("hold", self.victim.name, "--until-back", "--timeout", "5m")
-        refused = self.muster.run(*permit, check=False)
-        self.assertEqual(refused.returncode, 6, refused.stdout)
-        self.assertIn("the classic queue legacy would lose its data", refused.stdout + refused.stderr)
-
-        self.assertEqual(self.messages("legacy"), ["old"])
-        self.victim.control("delete_queue", "legacy")
-        self.muster.run(*permit, "--wait")
-
     def test_a_volume_that_misses_a_boot_loses_nothing_also_if_the_broker_starts_by_itself(self):
         queues = {name: SINGLES[name] for name in ("legacy", "single")}
         self.declares(queues)

@@ -446,7 +446,7 @@ class BrokerTests(Steps):
         """A broker that does not work is named. Its replicas move when somebody asks for that, also if an agent is killed meanwhile."""
         broker.evaluate("[erlang:disconnect_node(Node) || Node <- nodes()]")
         self.names(muster, "a partition of the network has cut the broker off from RabbitMQ's cluster")
-        self.names(muster, f"`muster hold {broker.name} --until-back")
+        self.names(muster, "suspend_listeners")
         broker.kill()
         self.names(muster, f"run `muster drain {broker.name}`")
         count = len(muster.events("commandIssued"))

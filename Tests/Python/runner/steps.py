@@ -261,6 +261,7 @@ def of_rabbitmq() -> list[Step]:
         Step("rabbitmq-stops", versions.launcher("on_conda_rabbitmq.py", "4.2.5", PYTHON + "rabbitmq/test_rabbit_stops.py {muster}"), lanes=2),
         Step("rabbitmq-copies", versions.launcher("on_conda_rabbitmq.py", "4.2.5", PYTHON + "rabbitmq/test_rabbit_copies.py {muster}"), lanes=2),
         Step("rabbitmq-copies-mnesia", PYTHON + "rabbitmq/test_rabbit_copies.py {muster}", lanes=2),
+        Step("rabbitmq-partitions", PYTHON + "rabbitmq/test_rabbit_partitions.py {muster}", lanes=2),
         Step("rabbitmq-slow-link", versions.launcher("on_conda_rabbitmq.py", "4.2.5", PYTHON + "rabbitmq/test_rabbit_slow_link.py {muster}")),
         *versions.own_steps("rabbitmq"),
     ]

@@ -30,7 +30,7 @@ struct BrokerCheck: Sendable {
     }
 
     /// Whether it works together with at most half of the brokers.
-    var isCutOff: Bool { running.count <= brokers.count / 2 }
+    private var isCutOff: Bool { running.count <= brokers.count / 2 }
 
     private var cutOff: EngineCheck {
         .unavailable(
@@ -39,16 +39,26 @@ struct BrokerCheck: Sendable {
     }
 
     /// The answer for a restart. RabbitMQ's check ignores classic queues, which are added here.
-    func beforeRestart(of own: NodeID) -> EngineCheck {
-        if isCutOff { return cutOff }
-        let singles = classics.map(\.protected).filter { !$0.canSpareMember }
-        return .answered(harms(to: objections + singles, without: own, isRestart: true))
+    ///
+    /// - Parameter split: nil if all running brokers share their metadata.
+    func beforeRestart(of own: NodeID, during split: MetadataSplit?) -> EngineCheck {
+        if let reason = split?.refusalOfRestart { return .refused(reason) }
+        let losses = split?.losses ?? []
+        let lost = losses.flatMap(\.names)
+        let singles = classics.map(\.protected).filter {
+            !$0.canSpareMember && !$0.names.allSatisfy(lost.contains)
+        }
+        let harms = losses + harms(to: objections + singles, without: own, isRestart: true)
+        // A broker that is cut off knows nothing about majorities, but it knows what it would lose.
+        return isCutOff && harms.allSatisfy { $0.effect == .pause } ? cutOff : .answered(harms)
     }
 
     /// The answer for a broker that is stopped for good, or reset.
     func beforeEnd(of own: NodeID) -> EngineCheck {
         // Such a broker accepts no clients, and another one knows more.
-        if isCutOff, ownGroups.contains(where: { $0.kind == .metadataStore }) { return cutOff }
+        if isCutOff, ownGroups.contains(where: { $0.kind == .metadataStore && $0.needed > 0 }) {
+            return cutOff
+        }
         let ofCluster = harmsToCluster(byEndOf: own)
         // `EndangeredQueues` has the durable ones.
         let singles = classics.filter { $0.kind == .nonDurableQueue }.map(\.protected).filter {

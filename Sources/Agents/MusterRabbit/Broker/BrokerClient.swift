@@ -1,5 +1,6 @@
 internal import MusterModel
 internal import MusterRuntime
+internal import MusterWire
 internal import Synchronization
 
 /// Asks one broker. Changes of several queues that come at the same time are one call.
@@ -55,10 +56,16 @@ final class BrokerClient: Sendable {
         return try Self.read { () throws(ErlangTerm.Mismatch) in try BrokerCheck(answer) }
     }
 
-    /// The queues that the other side of a partition lacks.
-    func unsharedQueues() async throws(ErlangProblem) -> UnsharedQueues {
-        let answer = try await call("unshared", .list([]))
-        return try Self.read { () throws(ErlangTerm.Mismatch) in try UnsharedQueues(answer) }
+    /// Compares the broker's metadata with that of the others; nil if all running brokers share it.
+    ///
+    /// - Parameter patience: how long each other broker may take to answer.
+    func split(among roster: SortedMap<NodeID, MemberRecord>, patience: Duration)
+        async throws(ErlangProblem) -> MetadataSplit?
+    {
+        let answer = try await call("split", .integer(Int64(patience / .milliseconds(1))))
+        return try Self.read { () throws(ErlangTerm.Mismatch) in
+            try MetadataSplit(answer, among: roster)
+        }
     }
 
     /// Whether a half-declared stream would keep the broker from starting again.

@@ -41,6 +41,8 @@ package struct BrokerSight: Hashable, Sendable {
         case memberWithoutFiles = "member_without_files"
         /// A virtual host has stopped on this broker, which then refuses its clients.
         case virtualHostDown = "virtual_host_down"
+        /// Somebody has run `rabbitmqctl suspend_listeners`.
+        case listenersSuspended = "listeners_suspended"
     }
 
     /// A stream, whose replicas Muster does not move.

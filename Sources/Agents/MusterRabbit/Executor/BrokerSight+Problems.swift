@@ -7,15 +7,17 @@ extension BrokerSight {
     ///
     /// - Parameters:
     ///   - memory: the earlier observations.
-    ///   - unshared: nil unless the broker is cut off by a partition.
+    ///   - split: nil if all running brokers share their metadata.
     func problems(
         of own: NodeID, among roster: SortedMap<NodeID, MemberRecord>, after memory: QueueMemory,
-        unshared: UnsharedQueues?
+        during split: MetadataSplit?
     ) -> [NodeProblem] {
         let restart = NodeProblem.adviceToRestart(own, in: roster[own]?.cluster)
         var found = alarms.map { $0.problem(of: own) }
-        if isCutOffByPartition {
-            found.append(unshared?.problem(of: own) ?? Self.problemOfPartition(restart: restart))
+        if let problem = split?.problem(of: own, restart: restart) {
+            found.append(problem)
+        } else if defects.contains(.listenersSuspended), !isInMaintenance {
+            found.append(Self.problemOfSuspendedListeners(on: own))
         }
         // A broker with an alarm gets no replicas, so only the first one reports what concerns all.
         if defects.contains(.startBlocker),
@@ -73,17 +75,11 @@ extension BrokerSight {
         ]
     }
 
-    /// Whether RabbitMQ has noted a partition in which this side has no majority.
-    var isCutOffByPartition: Bool {
-        !partitioned.isEmpty && nodes.count - partitioned.count <= nodes.count / 2
-    }
-
-    private static func problemOfPartition(restart: String) -> NodeProblem {
+    private static func problemOfSuspendedListeners(on node: NodeID) -> NodeProblem {
         NodeProblem(
-            .alarm,
-            "a partition of the network has cut the broker off from RabbitMQ's cluster. RabbitMQ does not end "
-                + "that state when the network works again, and the two sides keep separate metadata",
-            advice: "first make sure that the network works. Then \(restart)")
+            .other, "the broker accepts no new clients, because its listeners are suspended",
+            advice: "unless you are about to restart it, run `\(node.rabbitmqctl) resume_listeners`"
+        )
     }
 
     /// The queues of all kinds, for a broker that is alone.
@@ -176,7 +172,7 @@ extension BrokerSight {
         let command = ([own.command("rabbitmq-queues")] + words.map(ShellWords.quoted)).joined(
             separator: " ")
         return
-            "If the member stays down after that, its files are damaged: while the queue's other members run, "
+            "If the member stays down after that, its files are probably damaged. While your permit lasts, "
             + "drop it with `\(command)`, and Muster adds a new one"
     }
 

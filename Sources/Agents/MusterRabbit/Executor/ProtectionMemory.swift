@@ -7,9 +7,21 @@ struct ProtectionMemory: Sendable {
     private var streams: [QueueName: GroupProgress] = [:]
 
     /// Notes an observation, and returns the groups.
-    mutating func note(_ sight: BrokerSight, of own: NodeID, now: Duration) -> [ProtectedGroups] {
-        noteOwnGroups(sight, now: now) + noteStreams(sight, of: own, now: now)
+    ///
+    /// - Parameter split: nil if all running brokers share their metadata.
+    mutating func note(
+        _ sight: BrokerSight, of own: NodeID, during split: MetadataSplit?, now: Duration
+    )
+        -> [ProtectedGroups]
+    {
+        // An outdated record names a writer that has ended, so the stream would seem to have no
+        // working replica. The agents of the other side report it.
+        var sight = sight
+        sight.streams.removeAll { split?.isOutdated(about: $0.nodes) == true }
+        let groups =
+            noteOwnGroups(sight, now: now) + noteStreams(sight, of: own, now: now)
             + sight.classics.map(\.protected)
+        return split?.marking(groups) ?? groups
     }
 
     private mutating func noteOwnGroups(_ sight: BrokerSight, now: Duration) -> [ProtectedGroups] {

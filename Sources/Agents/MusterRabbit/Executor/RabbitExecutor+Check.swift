@@ -1,5 +1,6 @@
 package import MusterAgent
 package import MusterModel
+internal import Synchronization
 
 // RabbitMQ's own check (rule 4.11).
 
@@ -14,11 +15,16 @@ extension RabbitExecutor {
         if (try? await client.hasStartBlocker()) == true {
             return .refused(BrokerSight.problemOfStartBlocker.sentence)
         }
-        return await askBroker { check throws(ErlangProblem) in
-            let objection =
-                check.isCutOff ? try await client.unsharedQueues().objectionToRestart : nil
-            return objection ?? check.beforeRestart(of: options.node)
+        // Without the log, no broker is known to be stopped.
+        let roster = (try? await roster()) ?? SortedMap()
+        let answer = await askBroker { check throws(ErlangProblem) in
+            let split = try await client.split(among: roster, patience: .seconds(5))
+            lastSplit.withLock { $0 = split }
+            return check.beforeRestart(of: options.node, during: split)
         }
+        // A broker that hangs or has ended still has the queues that it had when it last answered.
+        let losses = lastSplit.withLock { $0?.losses ?? [] }
+        return answer.result == .unavailable && !losses.isEmpty ? .answered(losses) : answer
     }
 
     /// The outcome of a command that must not stop or reset the broker now; nil if it may.

@@ -26,6 +26,8 @@ package final class RabbitExecutor: Executor {
     /// Why the last start on this store was refused; nil if the earlier disk had no last copy.
     let refusedStart = Mutex<(store: StoreID, problem: NodeProblem)?>(nil)
     let dismissal = Mutex<FailedDismissal?>(nil)
+    /// How the broker stood to the others when it last answered; nil if they shared their metadata.
+    let lastSplit = Mutex<MetadataSplit?>(nil)
     let removals = Mutex(RemovalWatch())
     /// The identity for a new disk that was noticed, until the agent uses it.
     let renewed = Mutex<NodeIdentity?>(nil)
@@ -64,7 +66,8 @@ package final class RabbitExecutor: Executor {
         try checkDisk(sight)
         try await noteData()
         let roster = try await roster()
-        var problems = await problems(of: sight, among: roster)
+        let split = await split(of: sight, among: roster)
+        var problems = await problems(of: sight, during: split, among: roster)
         problems += await problemsOfFolder()
         problems += await dismissRemoved(sight, roster)
         let disks = await recordDisk(sight, roster)
@@ -98,7 +101,9 @@ package final class RabbitExecutor: Executor {
         addSpace(to: &seen)
         // The next observation reports a broker that has just stopped.
         seen.serverStart = try? await client.start()
-        seen.protected = protection.withLock { $0.note(sight, of: options.node, now: now) }
+        seen.protected = protection.withLock {
+            $0.note(sight, of: options.node, during: split, now: now)
+        }
         // A broker in another cluster knows nothing about the queues of this one.
         if let own = folder.mark.engine, own == sight.cluster {
             seen.deleted = await deleted(list, sight, roster)
@@ -106,13 +111,27 @@ package final class RabbitExecutor: Executor {
         return seen
     }
 
-    private func problems(of sight: BrokerSight, among roster: SortedMap<NodeID, MemberRecord>)
-        async -> [NodeProblem]
+    private func split(of sight: BrokerSight, among roster: SortedMap<NodeID, MemberRecord>) async
+        -> MetadataSplit?
     {
-        // Without an answer the general advice stands, and the check before the restart asks again.
-        let unshared = sight.isCutOffByPartition ? try? await client.unsharedQueues() : nil
+        let maySplit = !sight.partitioned.isEmpty || !sight.hasMajority(seenBy: options.node)
+        do throws(ErlangProblem) {
+            let split =
+                maySplit ? try await client.split(among: roster, patience: .seconds(2)) : nil
+            lastSplit.withLock { $0 = split }
+            return split
+        } catch {
+            // The check before a restart asks again, and refuses if it gets no answer.
+            return lastSplit.withLock { $0 }
+        }
+    }
+
+    private func problems(
+        of sight: BrokerSight, during split: MetadataSplit?,
+        among roster: SortedMap<NodeID, MemberRecord>
+    ) async -> [NodeProblem] {
         var problems = memory.withLock {
-            sight.problems(of: options.node, among: roster, after: $0, unshared: unshared)
+            sight.problems(of: options.node, among: roster, after: $0, during: split)
         }
         // A broker that is being started joins the others then.
         if starting.withLock({ $0 != nil }) { problems.removeAll { $0.code == .wrongServer } }
@@ -237,13 +256,18 @@ package final class RabbitExecutor: Executor {
             roster: others ?? SortedMap(),
             start: startWatch.note(isStarting: isStarting, at: Self.now)
         ).problem(failure)
+        let split = lastSplit.withLock { $0 }
         switch failure {
         case .absent:
             try await checkData()
-            return try await lastKnown(problem)
+            // The stop has happened, so only what is certain still stands in the way of a permit.
+            let isGuarded = await !isBlank && split?.hasUnsharedQueues == true
+            if !isGuarded { lastSplit.withLock { $0 = nil } }
+            return try await lastKnown(isGuarded ? split?.guarding(problem) ?? problem : problem)
         // A broker that is being reset is noticed when it answers again.
         case .starting: return try await lastKnown(problem)
-        case .refused, .unusable, .silent, .failed: throw .blocked(problem)
+        case .silent: throw .blocked(split?.guarding(problem) ?? problem)
+        case .refused, .unusable, .failed: throw .blocked(problem)
         }
     }
 }

@@ -193,6 +193,11 @@ class RabbitMQ(Engine):
             if f"move the folder {folder} " in advice and b"inconsistent_cluster" in self.log(machine)[-20_000:]:
                 machine.shell(f"systemctl stop {self.units}; mv {folder} $(mktemp -d)")
                 return True
+            if f"`rabbitmqctl -n {self.node(machine)} resume_listeners`" in advice:
+                machine.shell(f"{program('rabbitmqctl')} -n {self.node(machine)} resume_listeners")
+            if lines := re.findall(rf"`rabbitmqctl (-n {self.node(machine)} (?:suspend_listeners|close_all_connections)[^`]*)`", advice):
+                machine.shell("; ".join(f"{program('rabbitmqctl')} {line}" for line in lines))
+                return True
             # The advice is not for a broker that pauses during a partition, or is just starting.
             if f"`rabbitmqctl -n {self.node(machine)} start_app`" in advice and not self.room.cut_since and self.has_failed_start(machine):
                 self.act(machine, "spawn(fun() -> group_leader(whereis(user), self()), rabbit:start() end)")

@@ -4,7 +4,7 @@
 -export([observe/1, started/1, names/1, record/1, claim/1, change/1, release/1, held/1,
   forget/1, join/1, join_coordinator/1, check/1, sizes/1, witnesses/1, last_copies/1, give_up/1,
   make_up/1, has_start_blocker/1, stranded/1, empty_queues/1, admits/1, locked_out/1,
-  unshared/1, module/1]).
+  split/1, module/1]).
 %% The advice of `muster status` names these.
 -export([finish_declarations/0, shrink_coordinator/1, restore_streams/0, dismiss/1]).
 
@@ -137,7 +137,11 @@ defects(All) ->
   [start_blocker || blocks_starts(All)] ++ [raft_ended || has_raft_ended()] ++
     [forgotten_stream || has_forgotten_stream(All)] ++
     [member_without_files || lists:any(fun lacks_files/1, All)] ++
-    [virtual_host_down || has_stopped_virtual_host()].
+    [virtual_host_down || has_stopped_virtual_host()] ++
+    [listeners_suspended || has_suspended_listener()].
+
+has_suspended_listener() ->
+  (catch lists:any(fun(#{status := Status}) -> Status =:= suspended end, listeners(node()))) =:= true.
 
 %% RabbitMQ gives a virtual host up on a broker if its message store fails again and again.
 has_stopped_virtual_host() ->

@@ -8,18 +8,21 @@ own_groups(Brokers) ->
   Found = each(fun(Look) -> Look(Brokers) end, [fun metadata/1, fun coordinator/1]),
   [Group || {_, _, _, _, _} = Group <- Found].
 
+has_khepri() -> (catch rabbit_feature_flags:is_enabled(khepri_db)) =:= true.
+
 metadata(Brokers) ->
-  case catch rabbit_feature_flags:is_enabled(khepri_db) of
+  case has_khepri() of
     true ->
       {metadata, Brokers, majority(Brokers), answers(rabbitmq_metadata, Brokers), false};
-    _ -> mnesia_group(application:get_env(rabbit, cluster_partition_handling), Brokers)
+    false -> mnesia_group(application:get_env(rabbit, cluster_partition_handling), Brokers)
   end.
 
 %% Mnesia needs no majority. But with these settings, brokers pause when too few others run.
 mnesia_group({ok, pause_minority}, Brokers) -> mnesia_needs(majority(Brokers), Brokers);
 mnesia_group({ok, {pause_if_all_down, Listed, _}}, Brokers) ->
   mnesia_needs(1, [Node || Node <- Brokers, lists:member(Node, Listed)]);
-mnesia_group(_, _) -> none.
+%% Such a group forbids no stop. It shows the brokers that RabbitMQ counts and that do not run.
+mnesia_group(_, Brokers) -> mnesia_needs(0, Brokers).
 
 mnesia_needs(_, []) -> none;
 mnesia_needs(Needed, Members) ->

@@ -1,28 +1,86 @@
-%%% `unshared`: the queues that only this side of a partition knows. `UnsharedQueues` reads the
-%%% answer.
+%%% `split`: which brokers keep another copy of Mnesia's metadata than this one, and what a restart
+%%% would cost then. `MetadataSplit` explains and reads the answer.
 
-%% {Kind, VHost, Name} for each durable queue with data on this broker that a broker on the other
-%% side lacks. `unknown` if none of them answers.
-unshared(_) ->
-  case partitions() of
-    [] -> [];
-    Others -> unshared_with([Names || Names <- each(fun queue_names_on/1, Others), is_map(Names)])
+%% Each broker has Limit milliseconds to answer. Khepri has only one copy that can change.
+split(Limit) ->
+  case nodes_known() =:= [node()] orelse has_khepri() of
+    true -> none;
+    false -> split_of_mnesia(Limit)
   end.
 
-unshared_with([]) -> unknown;
-unshared_with(Sides) ->
-  IsUnshared = fun(Q) ->
-    lists:any(fun(Names) -> not is_map_key(amqqueue:get_name(Q), Names) end, Sides)
-  end,
-  [{kind_of(Q), VHost, Name} || Q <- queues(), amqqueue:is_durable(Q),
-    is_classic_on(Q, node()) orelse has_replica_here(Q), IsUnshared(Q), {VHost, Name} <- [name(Q)]].
+split_of_mnesia(Limit) ->
+  Connected = running(nodes_known(), node()),
+  Ask = fun(Node) -> within(Limit, silent, fun() -> standing(Node) end) end,
+  Answers = lists:zip(Connected, each(Ask, Connected)),
+  {Side, _} = Own = standing(node()),
+  Working = [{node(), Own} | [Each || {_, {[_ | _], _}} = Each <- Answers]],
+  Apart = [{Node, Others} || {Node, {Others, _}} <- Working, not lists:member(Node, Side)],
+  Stopped = [Node || {Node, stopped} <- Answers],
+  Silent = [Node || not pauses_without_others(),
+    Node <- nodes_known() -- (Stopped ++ proplists:get_keys(Working))],
+  %% A broker that still shares its metadata with both sides declares its queues on both.
+  Open = [Node || {Node, {Others, true}} <- Working, Others -- Side =:= []],
+  case Apart ++ Silent of
+    [] -> none;
+    _ ->
+      Queues = [Q || Q <- durable_queues(), is_classic_on(Q, node()) orelse has_replica_here(Q)],
+      Reached = Side -- Silent,
+      {Reached, Apart, Silent, Open, named(unshared(Queues, proplists:get_keys(Apart))),
+        named([Q || Q <- Queues, works_within(Q, Reached)])}
+  end.
 
-%% A broker that is starting must not be asked for its queues, as `require_booted` explains.
-queue_names_on(Node) ->
+%% The brokers with which a broker shares its metadata, and whether clients can use it. A broker
+%% that is starting must not be asked for more, as `require_booted` explains.
+standing(Node) ->
+  case erpc:call(Node, rabbit, is_booted, []) of
+    true -> {erpc:call(Node, mnesia, system_info, [running_db_nodes]), is_open(listeners(Node))};
+    false -> stopped
+  end.
+
+listeners(Node) -> maps:values(erpc:call(Node, ranch, info, [])).
+
+%% `close_all_connections` leaves those of HTTP, such as that of a scraper.
+is_open(Listeners) ->
+  lists:any(fun(#{status := Status, all_connections := Count, protocol := Protocol}) ->
+    Status =:= running orelse Count > 0 andalso not lists:member(Protocol, [cowboy_clear, cowboy_tls])
+  end, Listeners).
+
+%% With this setting, only one side of a partition goes on working.
+pauses_without_others() ->
+  application:get_env(rabbit, cluster_partition_handling) =:= {ok, pause_minority}.
+
+%% The queues that one of these brokers lacks. It fails if a broker does not answer.
+unshared(Queues, Nodes) ->
+  Sides = each(fun durable_queues_on/1, Nodes),
+  true = lists:all(fun erlang:is_map/1, Sides),
+  IsOn = fun(Q, Side) -> is_same_queue(Q, maps:get(name(Q), Side, none)) end,
+  [Q || Q <- Queues, not lists:all(fun(Side) -> IsOn(Q, Side) end, Sides)].
+
+durable_queues_on(Node) ->
   within(5000, silent, fun() ->
-    true = erpc:call(Node, rabbit, is_booted, []),
-    maps:from_keys(erpc:call(Node, rabbit_amqqueue, list_names, []), true)
+    Pattern = [rabbit_durable_queue, amqqueue:pattern_match_all()],
+    maps:from_list([{name(Q), Q} || Q <- erpc:call(Node, mnesia, dirty_match_object, Pattern)])
   end).
+
+%% Clients declare their queues when they connect, so both sides may have a queue with one name.
+is_same_queue(_, none) -> false;
+is_same_queue(Q, Other) ->
+  case {kind_of(Q), kind_of(Other)} of
+    {durable, durable} -> is_classic_on(Other, node());
+    {stream, stream} -> stream_name(Q) =:= stream_name(Other);
+    %% If all members were moved meanwhile, this broker's member has ended or has no leader.
+    {quorum, quorum} -> recorded(Q) -- recorded(Other) =/= recorded(Q) orelse not leads(Q);
+    _ -> false
+  end.
+
+stream_name(Q) -> maps:get(name, amqqueue:get_type_state(Q)).
+
+%% Whether these brokers alone could have declared the queue, and confirmed messages for it.
+works_within(Q, Nodes) ->
+  kind_of(Q) =:= durable orelse
+    length([Node || Node <- recorded(Q), lists:member(Node, Nodes)]) >= majority(recorded(Q)).
+
+named(Queues) -> [{kind_of(Q), VHost, Name} || Q <- Queues, {VHost, Name} <- [name(Q)]].
 
 has_replica_here(Q) -> kind_of(Q) =/= durable andalso lists:member(node(), recorded(Q)).
 

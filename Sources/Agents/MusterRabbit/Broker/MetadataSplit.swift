@@ -1,0 +1,192 @@
+internal import MusterModel
+internal import MusterWire
+
+/// Would a restart make this broker forget queues?
+///
+/// With Mnesia, each side of a partition goes on with its own copy of the metadata, and clients can declare
+/// queues on both. A broker that restarts takes the copy of any running broker. The queues that this copy
+/// lacks vanish with their messages. So while another side may exist, a restart needs two things:
+///
+/// 1. No client can use this side. Otherwise it could declare a queue between the permit and the stop.
+/// 2. The other side has shown that it knows each queue with data on this broker.
+///
+/// For example, mq3 is cut off, and a client declares `jobs` there. The restart of mq3 is refused until the
+/// network works, `jobs` is emptied and deleted, and the listeners of mq3 are suspended.
+struct MetadataSplit: Sendable {
+    /// The brokers that share this broker's copy, including itself, in order.
+    private let side: [NodeID]
+    /// The running brokers with another copy, each with its own side.
+    private var otherSides = SortedMap<NodeID, [NodeID]>()
+    /// The brokers that do not answer, and may run with another copy.
+    private var unreached: [NodeID]
+    /// The brokers of this side that clients can use.
+    private let openBrokers: [NodeID]
+    /// The queues that a broker of `otherSides` lacks, each as the loss of one queue.
+    private let unsharedQueues: [Harm]
+    /// The queues that this side could have declared alone. An unreached broker may lack each of them.
+    private let localQueues: [Harm]
+
+    /// The result of `split`; nil if all running brokers share one copy.
+    ///
+    /// - Parameter roster: tells which of the brokers that do not answer are stopped.
+    init?(_ term: ErlangTerm, among roster: SortedMap<NodeID, MemberRecord>)
+        throws(ErlangTerm.Mismatch)
+    {
+        if term == .atom("none") { return nil }
+        let fields = try term.fields(6)
+        side = try fields[0].nodes().sorted()
+        for entry in try fields[1].elements() {
+            let pair = try entry.fields(2)
+            otherSides[try pair[0].node()] = try pair[1].nodes().sorted()
+        }
+        let silent = try fields[2].nodes().sorted()
+        // A majority must be able to restart its brokers while a machine is dead.
+        let isMajority = side.count > silent.count + otherSides.count
+        unreached = silent.filter { roster[$0]?.hasRunningBroker ?? !isMajority }
+        openBrokers = try fields[3].nodes().sorted()
+        unsharedQueues = try Self.losses(fields[4])
+        localQueues = try Self.losses(fields[5])
+        if otherSides.isEmpty, unreached.isEmpty { return nil }
+    }
+
+    /// What a restart would delete, or may delete.
+    var losses: [Harm] { endangeredQueues.merged }
+
+    private var endangeredQueues: [Harm] { unsharedQueues + (unreached.isEmpty ? [] : localQueues) }
+
+    /// The same groups, without the promise that the endangered ones survive a restart. So Muster's own
+    /// proof knows them too, in a dry run and while the agent is away.
+    func marking(_ groups: [ProtectedGroups]) -> [ProtectedGroups] {
+        let endangered = Set(endangeredQueues.flatMap(\.names))
+        return groups.map { group in
+            var group = group
+            if !group.belongsToEngine, group.names.contains(where: endangered.contains) {
+                group.storage = nil
+            }
+            return group
+        }
+    }
+
+    /// Why no request can make the restart safe; nil if this side is closed to clients.
+    var refusalOfRestart: String? {
+        guard let open = openBrokers.first else { return nil }
+        let risk = "A restart can delete the queues that only this side knows"
+        if !unreached.isEmpty {
+            return
+                "the broker does not reach \(Self.list(unreached)), which may run without it. \(risk). "
+                + "Repair the network first. If those machines are off, \(Self.closing(open))"
+        }
+        let state =
+            "since a partition of the network, the broker has other metadata than \(Self.list(otherSides.keys))"
+        guard hasToYield else {
+            return "\(state). \(risk). Restart the other side first, as `muster status` says"
+        }
+        if !losses.isEmpty { return "\(state), so \(losses.sentence). See `muster status`" }
+        return "\(state). \(risk), and clients can still declare some. First \(Self.closing(open))"
+    }
+
+    /// Whether the side that stays has one of these brokers. Only its records of their queues are kept up to date.
+    func isOutdated(about brokers: [NodeID]) -> Bool {
+        hasToYield && brokers.contains { otherSides[$0] != nil }
+    }
+
+    /// Whether this side should restart. The largest side stays, and among equal ones the first by name.
+    private var hasToYield: Bool {
+        otherSides.values.contains { other in
+            other.count == side.count
+                ? other.lexicographicallyPrecedes(side) : other.count > side.count
+        }
+    }
+
+    /// The next step with which the broker returns to the other side; nil if its own side stays.
+    func problem(of broker: NodeID, restart: String) -> NodeProblem? {
+        guard hasToYield else { return warningAboutUnreached }
+        let isOpen = openBrokers.contains(broker)
+        if unsharedQueues.isEmpty {
+            return isOpen
+                ? Self.problemOfPartition(
+                    advice:
+                        "the broker needs a restart, which deletes the queues that clients declare there "
+                        + "until then. So first \(Self.closing(broker)). `muster status` then has the next step"
+                )
+                : Self.problemOfPartition(". The broker is closed to clients", advice: restart)
+        }
+        let opening = isOpen ? "" : "run `\(broker.rabbitmqctl) resume_listeners`, "
+        return NodeProblem(
+            .alarm,
+            "a partition of the network has cut the broker \(broker) off from RabbitMQ's cluster, and it has "
+                + "queues of its own, such as \(unsharedNames)",
+            advice:
+                "the other brokers do not know these queues, and a restart would delete their messages. So keep "
+                + "publishers away from it, \(opening)let consumers empty these queues, and delete each of them there "
+                + "with `\(broker.rabbitmqctl) delete_queue`. The broker then needs a restart")
+    }
+
+    private var warningAboutUnreached: NodeProblem? {
+        if unreached.isEmpty || localQueues.isEmpty { return nil }
+        return NodeProblem(
+            .other,
+            "the broker cannot compare its queues with \(Self.list(unreached)), and a restart may delete those that only it knows",
+            advice: "leave it running until it reaches the other brokers again")
+    }
+
+    /// Whether another side has shown that it lacks a queue of this broker.
+    var hasUnsharedQueues: Bool { !unsharedQueues.isEmpty }
+
+    /// The problem of a broker that has ended or hangs since. Its usual advice would delete the unshared queues.
+    func guarding(_ problem: NodeProblem) -> NodeProblem {
+        guard hasUnsharedQueues else { return problem }
+        return NodeProblem(
+            problem.code,
+            "\(problem.text). Since a partition, it has queues that other brokers do not know, such as \(unsharedNames)",
+            advice:
+                "its next start deletes these queues if it reaches those brokers. To save their messages, first block "
+                + "its connections to the other brokers. Then restart it, and let consumers empty the queues"
+        )
+    }
+
+    private var unsharedNames: String {
+        unsharedQueues.flatMap(\.names).sorted().prefix(5).joined(separator: " ")
+    }
+
+    /// - Parameter progress: a problem is reported again only if its text changes, so each step needs its own.
+    private static func problemOfPartition(_ progress: String = "", advice: String) -> NodeProblem {
+        NodeProblem(
+            .alarm,
+            "a partition of the network has cut the broker off from RabbitMQ's cluster. RabbitMQ does not end "
+                + "that state when the network works again, and the two sides keep separate metadata\(progress)",
+            advice: advice)
+    }
+
+    private static func closing(_ broker: NodeID) -> String {
+        "keep clients out with `\(broker.rabbitmqctl) suspend_listeners` and "
+            + "`\(broker.rabbitmqctl) close_all_connections --global restart`"
+    }
+
+    private static func list(_ brokers: [NodeID]) -> String {
+        brokers.prefix(2).map(\.text).joined(separator: " ")
+            + (brokers.count > 2 ? " and others" : "")
+    }
+
+    private static func losses(_ term: ErlangTerm) throws(ErlangTerm.Mismatch) -> [Harm] {
+        var losses: [Harm] = []
+        for entry in try term.elements() {
+            let fields = try entry.fields(3)
+            let name = try QueueName(fields[1], fields[2]).group.text
+            losses.append(Harm(.loss, kind: try GroupKind(fields[0]).words, names: [name]))
+        }
+        return losses
+    }
+}
+
+extension MemberRecord {
+    /// What its agent says about the broker in this cluster; nil if the agent is away or cannot tell.
+    fileprivate var hasRunningBroker: Bool? {
+        let codes = problems.filter { $0.group == nil }.map(\.code)
+        guard liveness == .up, !isStopping else { return nil }
+        if codes.contains(.serverDown) || codes.contains(.wrongServer) { return false }
+        let isUnseen = [.serverSilent, .unobserved, .accessRefused].contains(where: codes.contains)
+        // A broker without queues may be a new one that has not joined yet.
+        return isUnseen || !hasQueue ? nil : true
+    }
+}

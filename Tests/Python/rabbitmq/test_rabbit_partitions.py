@@ -1,0 +1,157 @@
+#!/usr/bin/env python3
+"""Tests with real brokers on Mnesia that neither a permit nor an advice loses a queue after a partition. RabbitMQ's clients judge.
+
+  test_rabbit_partitions.py MUSTER       MUSTER is the built program. MUSTER_TEST_RABBITMQ may name the programs of a release before 4.2
+"""
+import pathlib
+import re
+import signal
+import sys
+import unittest
+
+import test_etcd
+from patience import PATIENCE
+from rabbit_cluster import RabbitCluster
+from test_rabbitmq import POLICY, Muster, until
+
+REFUSED = 6
+# With this option, only the check of the agent can refuse.
+RECKLESS = "--risk-group=*"
+
+
+class PartitionTests(unittest.TestCase):
+    def setUp(self):
+        self.cluster = self.enterContext(RabbitCluster(3))
+        self.muster = self.enterContext(Muster())
+        self.muster.environment["MUSTER_CLUSTER"] = "mq"
+        self.first, self.second, self.victim = self.cluster.brokers
+        self.first.declare(["orders"], size=None)
+        for broker in self.cluster.brokers:
+            self.muster.beside(broker)
+        until("the queue has its members", lambda: self.healthy() == 3)
+        self.muster.run("configure", *POLICY, "--replicas", "3", "--automation", "observe")
+
+    def healthy(self):
+        is_listed = self.muster.run("groups", check=False).returncode == 0
+        return is_listed and len(self.muster.groups().get("orders", {}).get("healthy", []))
+
+    def cuts(self):
+        """With another cookie for each of the others, no connection comes back."""
+        self.victim.evaluate("[begin erlang:set_cookie(Node, cut_off), erlang:disconnect_node(Node) end || Node <- nodes()]")
+        until("the others go on without it", lambda: self.healthy() == 2)
+
+    def repairs_network(self):
+        self.victim.evaluate("[erlang:set_cookie(Node, erlang:get_cookie()) || Node <- mnesia:system_info(db_nodes)]")
+        until("the queue has its members", lambda: self.healthy() == 3)
+
+    def declares(self, broker, name, **arguments):
+        """The queue gets one message, which is the name of the broker."""
+        broker.ask(f"queues/%2F/{name}", {"durable": True, "node": broker.name, "arguments": arguments}, "PUT")
+        until(f"{name} confirms a message", lambda: broker.publish(name, broker.name))
+
+    def names(self, text):
+        """Waits until the status has the text, and returns the status."""
+        return until(f"status says: {text}", lambda: text in (status := self.muster.status()) and status)
+
+    def asks_to_stop(self, broker, *more):
+        return self.muster.run("hold", broker.name, "--until-back", "--timeout", "5m", "--reason", "partition", *more, check=False)
+
+    def assert_refused(self, broker, text, *more):
+        answer = self.asks_to_stop(broker, *more)
+        said = " ".join((answer.stdout + answer.stderr).split())
+        self.assertEqual(answer.returncode, REFUSED, said)
+        self.assertIn(text, said)
+        return said
+
+    def follows(self, advice):
+        """Runs the commands of an advice that are for the broker that is cut off."""
+        for line in re.findall(rf"`rabbitmqctl -n {self.victim.name} ([^`]+)`", advice):
+            self.victim.control(*line.split())
+
+    def stops(self, broker):
+        broker.signal(signal.SIGTERM)
+        broker.process.wait(PATIENCE)
+
+    def test_the_advice_ends_a_partition_and_loses_no_message(self):
+        self.declares(self.victim, "older")
+        self.declares(self.victim, "events", **{"x-queue-type": "stream", "x-initial-cluster-size": 3})
+        self.cuts()
+        self.declares(self.victim, "newer")
+        for broker in (self.first, self.victim):
+            self.declares(broker, "twin")
+        until("the stream has a new writer", lambda: self.first.publish("events", "later"))
+        self.assert_refused(self.victim, "Repair the network first", RECKLESS)
+
+        self.repairs_network()
+        self.names("queues of its own, such as newer twin;")
+        self.assert_refused(self.victim, "the classic queues newer, twin would lose their data", RECKLESS)
+        self.assert_refused(self.first, "Restart the other side first", RECKLESS)
+        for name in ("newer", "twin"):
+            self.assertEqual(self.victim.messages(name), [self.victim.name])
+            self.victim.control("delete_queue", name)
+
+        advice = self.names("suspend_listeners")
+        self.assert_refused(self.victim, "clients can still declare some", RECKLESS)
+        self.follows(advice)
+        self.names(f"`muster hold {self.victim.name} --until-back")
+        answer = self.asks_to_stop(self.victim, "--wait")
+        self.assertEqual(answer.returncode, 0, answer.stdout + answer.stderr)
+        with self.assertRaises(OSError):
+            self.declares(self.victim, "late")
+
+        self.stops(self.victim)
+        self.victim.start()
+        self.victim.until_started()
+        until("status is well", lambda: self.muster.run("status", check=False).returncode == 0)
+        self.assertEqual([self.second.messages(name) for name in ("older", "twin")], [[self.victim.name], [self.first.name]])
+
+    def test_a_broker_that_reaches_nobody_stops_only_if_its_queues_are_given_up(self):
+        self.cuts()
+        self.declares(self.victim, "newer")
+        self.follows(self.assert_refused(self.victim, "Repair the network first", RECKLESS))
+        self.assert_refused(self.victim, "the classic queue newer would lose its data")
+
+        until("a dry run knows it too", lambda: self.asks_to_stop(self.victim, "--dry-run").returncode == REFUSED)
+        self.muster.ends(self.victim)
+        self.muster.wait("mq", f"node/{self.victim.name}=down")
+        self.assert_refused(self.victim, "the classic queue newer would lose its data")
+        answer = self.asks_to_stop(self.victim, "--risk-group", "newer")
+        self.assertEqual(answer.returncode, 0, answer.stdout + answer.stderr)
+
+    def test_the_queues_of_a_broker_that_hangs_and_dies_can_be_saved(self):
+        self.cuts()
+        self.declares(self.victim, "newer")
+        self.repairs_network()
+        self.names("queues of its own, such as newer")
+        self.victim.signal(signal.SIGSTOP)
+        self.assertIn("block its connections", self.names("the broker does not work"))
+        self.assert_refused(self.victim, "the classic queue newer would lose its data")
+
+        self.victim.kill()
+        self.assertIn("block its connections", self.names("the broker does not run"))
+        for broker in (self.first, self.second):
+            broker.evaluate(f"erlang:set_cookie('{self.victim.name}', cut_off)")
+        self.victim.start()
+        self.victim.until_started()
+        self.assertEqual(self.victim.messages("newer"), [self.victim.name])
+
+    def test_status_is_not_well_while_rabbitmq_counts_a_stopped_broker_without_queues(self):
+        spare = self.cluster.new_broker()
+        spare.start(self.cluster.brokers)
+        spare.until_started()
+        self.stops(spare)
+        self.names(f"counts the server {spare.name}")
+        self.assertEqual(self.muster.run("status", check=False).returncode, 3)
+
+        spare.lose_disk()
+        self.muster.beside(spare)
+        self.names(f"{spare.name} has a new disk")
+        self.assertEqual(self.muster.run("status", check=False).returncode, 3)
+        self.muster.run("configure", "--automation", "act")
+        self.muster.starts(spare)
+        until("status is well", lambda: self.muster.run("status", check=False).returncode == 0)
+
+
+if __name__ == "__main__":
+    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
+    unittest.main()
