@@ -145,6 +145,8 @@ class PartitionTests(unittest.TestCase):
 
         spare.lose_disk()
         self.muster.beside(spare)
+        self.names(f"`muster add {spare.name}")
+        self.muster.run("add", spare.name, "--timeout", "5m")
         self.names(f"{spare.name} has a new disk")
         self.assertEqual(self.muster.run("status", check=False).returncode, 3)
         self.muster.run("configure", "--automation", "act")

@@ -16,13 +16,14 @@ struct ProtectedGroupWords {
                 context.symptom.severity == .planned
                     ? ["stop no other node until the work on held nodes is done"]
                     : context.serverChecks)
-        case .unmanagedServerIsMissing(let node, let group):
+        case .unmanagedServerIsMissing(let node, let group, let isEmpty):
             Wording(
-                "the \(group.name) counts the server \(node), which takes no part and has no running agent",
-                [
-                    "start \(node) again",
-                    "if it is gone for good, take it out of the cluster with the engine's own tool",
-                ])
+                "the \(group.name) counts the server \(node), which \(isEmpty ? "has an empty disk" : "takes no part"). "
+                    + "Muster neither starts nor removes it, because it is not one of its members",
+                (isEmpty ? context.requests : ["start \(node) again"])
+                    + [
+                        "if it is gone for good, take it out of the cluster with the engine's own tool"
+                    ])
         case .removedServerIsNeeded(let node):
             Wording(
                 "\(node) was removed and takes no part, but the engine counts its server until a majority has taken it out",

@@ -7,8 +7,8 @@ internal import MusterVerdicts
 package enum CopyCondition: Sendable {
     case engineGroupAtRisk(EngineGroupHealth)
     case engineGroupTooSmall(EngineGroupHealth)
-    /// One of the engine's own groups counts a server that takes no part, and that no other symptom is about.
-    case unmanagedServerIsMissing(NodeID, from: EngineGroupHealth)
+    /// One of the engine's own groups counts a server that takes no part, and that is no member for Muster.
+    case unmanagedServerIsMissing(NodeID, from: EngineGroupHealth, isEmpty: Bool)
     /// Muster has removed the node, but one of the engine's own groups has no majority without its server.
     case removedServerIsNeeded(NodeID)
     /// The engine has assigned these groups fewer copies than they want.
@@ -72,14 +72,21 @@ struct CopySymptoms {
     /// Muster neither starts nor removes a server that is none of its members, and the engine counts it for ever.
     private func symptomsOfUnmanagedServers(missingFrom groups: [EngineGroupHealth]) -> [Symptom] {
         groups.flatMap(\.missing).distinct.compactMap { node in
-            guard state.nodes[node]?.liveness != .up, !state.isMember(node),
-                state.membership(of: node) != .removed, !state.isInAnyGroup(node),
+            let isStranger = state.nodes[node] == nil || state.membership(of: node) == .known
+            guard isStranger, !state.isInAnyGroup(node),
+                state.nodes[node]?.missesLastCopies != true,
                 let group = groups.first(where: { $0.missing.contains(node) })
             else { return nil }
+            // An empty server must not be started by hand, because it would vote in place of its earlier disk.
+            let isEmpty = state.nodes[node]?.hasData == false
+            let join = Advice(
+                .add(node: node, role: .voter, groups: .all, wipe: nil), to: "let Muster start it")
             return Symptom(
-                .serverDown, .copies(.unmanagedServerIsMissing(node, from: group)),
+                .serverDown,
+                .copies(.unmanagedServerIsMissing(node, from: group, isEmpty: isEmpty)),
                 examined.severity(ofOutageOf: [node]), nodes: [node]
             )
+            .advising(isEmpty ? [join].filter(examined.wouldBeAccepted) : [])
             .asking(for: [.checkServer(node)])
         }
     }
