@@ -3,6 +3,7 @@ import MusterLog
 import MusterModel
 import MusterSQLite
 import MusterTesting
+import MusterTools
 import Testing
 
 /// The file of the heartbeats may be lost or ignored at any time. That has to look like retention.
@@ -128,13 +129,14 @@ struct HeartbeatFileTests {
         }
     }
 
-    @Test func `the file may be deleted while the log is in use`() async throws {
+    @Test(arguments: ["", "-wal", "-shm"])
+    func `each part of the file may be deleted while the log is in use`(part: String) async throws {
         try await withPlace { place in
             let (one, other) = (try await place.open(), try await place.open())
             try await beat("a", in: one)
             let last = try await beat("b", in: other)
             #expect(texts(try await kept(in: other)) == ["a", "b"])
-            try FileManager.default.removeItem(at: place.second)
+            try FileManager.default.removeItem(atPath: place.second.path() + part)
 
             #expect(try await beat("c", in: one).offset > last.offset)
             try await beat("d", in: other)
@@ -145,14 +147,52 @@ struct HeartbeatFileTests {
         }
     }
 
+    @Test(arguments: [0, 40_000])
+    func `damage costs one heartbeat, and no other record`(bytes: Int) async throws {
+        try await withPlace { place in
+            let log = try await place.open()
+            let last = try await beat("a", in: log)
+            _ = try sqlite3(place.second, "PRAGMA wal_checkpoint(TRUNCATE)")
+            _ = try Tool.text(of: [
+                "sh", "-c", "yes | head -c \(bytes) >\"$0\"", place.second.path(),
+            ])
+
+            _ = try await log.append(record("decision"))
+            let error = await #expect(throws: LogError.self) { try await beat("b", in: log) }
+            #expect(error?.description.hasSuffix("try again") == true, "\(error as Any)")
+            #expect(try await beat("c", in: log).offset > last.offset)
+            #expect(texts(try await kept(in: log)) == ["c"])
+            await log.close()
+            #expect(try place.heartbeatsInMainFile() == "")
+        }
+    }
+
+    @Test func `containers with other boot ids, or without one, share the file`() async throws {
+        try await withPlace { place in
+            var logs: [SQLiteLog] = []
+            for boot in ["first", "container", nil] {
+                let log = try await place.open(boot: boot)
+                try await beat("a", in: log)
+                logs.append(log)
+            }
+            for log in logs {
+                #expect(try await kept(in: log).map(\.position.offset.value) == [0, 1, 2])
+                await log.close()
+            }
+        }
+    }
+
     @Test func `everybody follows a writer that uses the main file`() async throws {
         try await withPlace { place in
-            let (log, earlier) = (try await place.open(), try await place.open(boot: nil))
-            let first = try await beat("a", in: log)
-            #expect(try await beat("b", in: earlier).offset > first.offset)
+            let log = try await place.open()
+            try await beat("a", in: log)
+            _ = try sqlite3(
+                place.main,
+                "INSERT INTO records SELECT topic, partition, next, 1, NULL, NULL, 'b' FROM cuts WHERE partition = 0"
+            )
             try await beat("c", in: log)
             #expect(texts(try await kept(in: log)) == ["b", "c"])
-            for each in [log, earlier] { await each.close() }
+            await log.close()
             #expect(try place.heartbeatsInMainFile() == "b\nc\n")
         }
     }

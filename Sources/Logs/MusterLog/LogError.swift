@@ -97,9 +97,6 @@ extension LogError: CustomStringConvertible {
         case .incompatible(let log, let found, let supported):
             "the log \(log) has the format \(found), but this program supports only \(supported); "
                 + "the log was not changed; use a newer version of muster"
-        case .damaged(let log, let reason)
-        where log.hasPrefix("sqlite:") && log.hasSuffix("-heartbeats"):
-            "\(log) is damaged: \(reason); delete that file, which has only the recent heartbeats of the log"
         case .damaged(let log, let reason):
             "the log \(log) is damaged: \(reason); stop all programs that use it, keep a copy, and "
                 + "restore it from a backup"

@@ -39,8 +39,6 @@ final class Appender: Sendable {
             try group.withLock { group throws(LogError) in
                 let table = try LogTable.withHeartbeats(
                     file.openForWriting(.eachCommit), checkpointPages: file.options.checkpointPages)
-                // The first heartbeat tries again, and reports the error.
-                try? table.heartbeats?.renewAfterReboot()
                 group = AppendGroup(table, AppendClock(override: file.options.clock))
             }
         }

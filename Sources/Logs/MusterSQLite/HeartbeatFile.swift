@@ -14,6 +14,9 @@ struct HeartbeatFile {
 
     typealias Rescued = (record: NewRecord, time: Timestamp)
 
+    /// Those of the file, and of its `-wal` and `-shm` files.
+    typealias Inodes = [ino_t?]
+
     static let suffix = "-heartbeats"
     private static let checkpointPages = 8
     /// A node that was silent for longer before a reboot is already down in the journal.
@@ -33,7 +36,9 @@ struct HeartbeatFile {
     var isWritable: Bool { access(file.path, R_OK | W_OK) == 0 || errno == ENOENT }
 
     /// Whether this process can give the file the owner of the log, and no other file has its name.
-    var mayCreate: Bool {
+    ///
+    /// - Parameter isNameTaken: whether the log has had such a file, whose header may be damaged by now.
+    func mayCreate(isNameTaken: Bool) -> Bool {
         var (main, present) = (stat(), stat())
         guard stat(mainPath, &main) == 0, [0, main.st_uid].contains(geteuid()),
             access(LogFile.directory(of: mainPath), W_OK) == 0
@@ -41,7 +46,7 @@ struct HeartbeatFile {
         if lstat(file.path, &present) != 0 { return errno == ENOENT }
         // A file that cannot be read is not proved to be one of heartbeats.
         return present.st_mode & S_IFMT == S_IFREG
-            && (try? file.checkHeader(of: Database(file, mode: .read))) != nil
+            && (isNameTaken || (try? file.checkHeader(of: Database(file, mode: .read))) != nil)
     }
 
     /// Opens the file; nil if it is missing or damaged, or belongs to another loan.
@@ -52,11 +57,34 @@ struct HeartbeatFile {
             guard isForWriting else { return LogTable(reader) }
             return LogTable(try file.openForWriting(.none), checkpointPages: Self.checkpointPages)
         } catch {
-            switch error {
-            case .missing, .damaged, .notALog: return nil
-            default: throw error
-            }
+            if damage(shownBy: error) == nil { throw error }
+            return nil
         }
+    }
+
+    /// What is wrong with this file; nil if the error is about another file, or a new file would not help.
+    func damage(shownBy error: LogError) -> String? {
+        switch error {
+        case file.busy: nil
+        case .missing(file.url, let reason), .damaged(file.url, let reason),
+            .notALog(file.url, let reason), .unavailable(file.url, let reason):
+            reason
+        default: nil
+        }
+    }
+
+    /// If one of them changes while the file is open, somebody has deleted a part, and processes
+    /// would see different content.
+    var inodes: Inodes {
+        ["", "-wal", "-shm"].map { part in
+            var status = stat()
+            return stat(file.path + part, &status) == 0 ? status.st_ino : nil
+        }
+    }
+
+    /// Deletes the file, unless it was replaced already, or the log is open only for reading.
+    func delete(ifStill opened: Inodes) {
+        if !file.options.isReadOnly, inodes.first == opened.first { unlink(file.path) }
     }
 
     static func checksum(of record: NewRecord, at time: Timestamp) -> Int64 {

@@ -12,7 +12,8 @@ import MusterModel
 ///
 /// - The main file is a complete log by itself, whose heartbeats have expired. So losing the other file,
 ///   or not knowing of it, is like retention. No offset is assigned twice.
-/// - A loan holds only during its boot, because a power cut may damage the file.
+/// - No writer uses a loan of an earlier boot, because a power cut may have damaged its file. A file
+///   that shows damage is deleted, so damage stops no program.
 /// - A heartbeat in the main file ends the loan. So all programs follow one that cannot use the other
 ///   file, such as an earlier release.
 ///
@@ -25,6 +26,10 @@ final class HeartbeatRoute {
     private let main: LogTable
     private let file: HeartbeatFile
     private let boot: String?
+    /// nil for a reader.
+    private let presence: WriterPresence?
+    /// The token of a loan that this writer has found to be of an earlier boot.
+    private var outdatedToken: Int64?
     private var place = Place.mainFile
     /// The version of the main file for which `place` was found; nil if it has to be found again.
     private var version: Int64?
@@ -33,7 +38,7 @@ final class HeartbeatRoute {
         case mainFile
         /// The main file has no heartbeats, and no loan holds.
         case undecided
-        case ownFile(LogTable, Loan)
+        case ownFile(LogTable, Loan, HeartbeatFile.Inodes)
     }
 
     /// The row of the table `heartbeat_loan`.
@@ -53,11 +58,21 @@ final class HeartbeatRoute {
         main = LogTable(database)
         self.file = file
         boot = database.file.options.boot
+        presence = database.mayWrite ? WriterPresence(database) : nil
+        guard let presence else { return }
+        if let loan = try loan(), loan.boot != boot, !presence.hasOtherWriter {
+            outdatedToken = loan.token
+            // A starting manager should find the last heartbeats. After an error, the next
+            // heartbeat tries again.
+            _ = try? lendIfPossible()
+        } else {
+            presence.announce()
+        }
     }
 
     /// The table of the heartbeat file as it was last found; nil if there was none.
     var knownTable: LogTable? {
-        if case .ownFile(let table, _) = place { table } else { nil }
+        if case .ownFile(let table, _, _) = place { table } else { nil }
     }
 
     /// The table of the heartbeat file; nil if the heartbeats are in the main file.
@@ -74,42 +89,57 @@ final class HeartbeatRoute {
     ///
     /// - Returns: whether the offsets of the heartbeats may have changed.
     func lendIfPossible() throws(LogError) -> Bool {
-        if knownTable?.database.hasMoved == true { (place, version) = (.mainFile, nil) }
+        if case .ownFile(_, _, let inodes) = place, inodes != file.inodes { discardFile() }
         _ = try table()
         guard case .undecided = place else { return false }
         version = nil
         try main.write { () throws(LogError) in
             if case .undecided = try find() { try lend() }
         }
+        _ = try table()
         return true
     }
 
-    /// Replaces the loan of an earlier boot, so that a starting manager finds the last heartbeats.
-    func renewAfterReboot() throws(LogError) {
-        if let loan = try loan(), loan.boot != boot { _ = try lendIfPossible() }
+    /// Deletes the heartbeat file if the error shows that it is damaged.
+    ///
+    /// - Returns: the error to report. After a deletion, it is one after which programs try again.
+    func recovering(from error: LogError) -> LogError {
+        guard let reason = file.damage(shownBy: error) else { return error }
+        discardFile()
+        return .unavailable(
+            log: main.database.file.url,
+            reason:
+                "its file with the ending \(HeartbeatFile.suffix) is damaged (\(reason)), and may be deleted"
+        )
+    }
+
+    private func discardFile() {
+        if case .ownFile(_, _, let inodes) = place { file.delete(ifStill: inodes) }
+        (place, version) = (.undecided, nil)
     }
 
     private func find() throws(LogError) -> Place {
         let ranges = try partitions().map(main.range)
         guard !ranges.isEmpty else { return .undecided }
         guard ranges.allSatisfy(\.isEmpty) else { return .mainFile }
-        if main.database.mayWrite {
-            if boot == nil { return .mainFile }
-            if try LeaseRows.hasEarlierRelease(in: main.database) { return .mainFile }
+        if main.database.mayWrite, try LeaseRows.hasEarlierRelease(in: main.database) {
+            return .mainFile
         }
-        // A reader that does not know the boot relies on the writers to renew the loan.
-        guard let loan = try loan(), loan.boot == boot ?? loan.boot,
+        guard let loan = try loan(), loan.token != outdatedToken,
             ranges.allSatisfy({ $0.upperBound.value == loan.end })
         else { return .undecided }
-        if case .ownFile(_, loan) = place { return place }
+        if case .ownFile(_, loan, _) = place { return place }
         if main.database.mayWrite, !file.isWritable { return .mainFile }
-        return try file.open(token: loan.token).map { .ownFile($0, loan) } ?? .undecided
+        guard let table = try file.open(token: loan.token) else { return .undecided }
+        presence?.announce()
+        return .ownFile(table, loan, file.inodes)
     }
 
     private func lend() throws(LogError) {
         let partitions = try partitions()
-        guard let boot, !partitions.isEmpty, file.mayCreate else { return }
-        let rescued = try loan().map { file.lastHeartbeats(of: partitions, token: $0.token) } ?? []
+        let earlier = try loan()
+        guard !partitions.isEmpty, file.mayCreate(isNameTaken: earlier != nil) else { return }
+        let rescued = earlier.map { file.lastHeartbeats(of: partitions, token: $0.token) } ?? []
         let starts = try partitions.map(main.cut)
         // The wall clock may have gone back in a reboot, and the time of the log must not.
         let newest = try main.database.integer(
@@ -132,7 +162,7 @@ final class HeartbeatRoute {
         try main.database.execute("DELETE FROM heartbeat_loan")
         let row = try main.database.prepare(
             "INSERT INTO heartbeat_loan VALUES (\(token), ?1, \(end))")
-        row.bind(1, copying: boot)
+        row.bind(1, copying: boot ?? "")
         try row.run()
     }
 

@@ -14,7 +14,7 @@ extension LogTable {
         var last = position.offset
         var least = Int64(clamping: position.offset.value)
         repeat {
-            last = try offset(statement, from: least)
+            last = try offset(statement, of: position.partition, from: least)
             least = Int64(clamping: last.next.value)
             arena.add(
                 offset: last, appended: Timestamp(milliseconds: statement.integer(1)),
@@ -47,7 +47,7 @@ extension LogTable {
                 continue
             }
             defer { statement.reset() }
-            let offset = try offset(statement, from: middle)
+            let offset = try offset(statement, of: partition, from: middle)
             if statement.integer(1) >= moment.milliseconds {
                 found = offset
                 high = middle
@@ -60,10 +60,13 @@ extension LogTable {
 
     /// The offset of a row that was found by its offset. In a damaged file, SQLite may return any
     /// other row from this place, so the offset is checked.
-    private func offset(_ row: Statement, from least: Int64) throws(LogError) -> Offset {
+    private func offset(_ row: Statement, of partition: TopicPartition, from least: Int64)
+        throws(LogError) -> Offset
+    {
         let number = row.integer(0)
         guard number >= max(least, 0), number < .max else {
-            throw damage("a record has the offset \(number) instead of \(least) or more")
+            throw damage(
+                "a record has the offset \(number) instead of \(least) or more", in: partition)
         }
         return Offset(UInt64(number))
     }
@@ -81,7 +84,7 @@ extension LogTable {
         if isCompacted && !isBefore { return }
         throw damage(
             "\(place.topic.name) \(place.partition) must have a record from offset "
-                + "\(position.offset) on, but none was found")
+                + "\(position.offset) on, but none was found", in: place)
     }
 
     /// The bytes of a record. They are valid until the next step of the statement.

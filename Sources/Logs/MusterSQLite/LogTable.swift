@@ -166,7 +166,8 @@ final class LogTable {
         guard try statement.step() else { return Cut() }
         defer { statement.reset() }
         guard (0..<4).allSatisfy(statement.isInteger) else {
-            throw damage("a row of the table cuts has a value that is not an integer")
+            throw damage(
+                "a row of the table cuts has a value that is not an integer", in: partition)
         }
         return Cut(
             first: statement.integer(0), next: statement.integer(1), newest: statement.integer(2),
@@ -186,7 +187,7 @@ final class LogTable {
         if try last.step() {
             defer { last.reset() }
             guard 0..<Int64.max ~= last.integer(0) else {
-                throw damage("a record has the invalid offset \(last.integer(0))")
+                throw damage("a record has the invalid offset \(last.integer(0))", in: partition)
             }
             head.next = max(head.next, last.integer(0) + 1)
             let time = Timestamp(milliseconds: last.integer(1))
@@ -204,7 +205,7 @@ final class LogTable {
         let end = try head(of: partition).next
         let first = try cut(of: partition).first
         guard first >= 0, end >= 0 else {
-            throw damage("a partition has the invalid range from \(first) to \(end)")
+            throw damage("a partition has the invalid range from \(first) to \(end)", in: partition)
         }
         return Offset(UInt64(min(first, end)))..<Offset(UInt64(end))
     }
@@ -245,8 +246,9 @@ final class LogTable {
     }
 
     /// An error for damage that SQLite does not detect. Mostly two values contradict each other.
-    func damage(_ what: String) -> LogError {
-        .damaged(log: database.file.url, reason: what)
+    func damage(_ what: String, in partition: TopicPartition? = nil) -> LogError {
+        let table = partition?.topic == .heartbeats ? heartbeats?.knownTable : nil
+        return .damaged(log: (table ?? self).database.file.url, reason: what)
     }
 
     func save(_ settings: TopicSettings) throws(LogError) {
@@ -273,8 +275,9 @@ final class LogTable {
     }
 
     func version() throws(LogError) -> Version {
+        // If the file of the heartbeats is damaged, the next statement about them deals with that.
         Version(
-            ofMainFile: try dataVersion(), ofHeartbeats: try heartbeats?.knownTable?.dataVersion())
+            ofMainFile: try dataVersion(), ofHeartbeats: try? heartbeats?.knownTable?.dataVersion())
     }
 
     private func dataVersion() throws(LogError) -> Int64 {
@@ -322,10 +325,14 @@ final class LogTable {
             joined?.rollBack()
             transaction = nil
         }
-        let answer = try body()
-        try joined?.execute("COMMIT")
-        transaction?.checkpointOfHeartbeats?.run()
-        return answer
+        do throws(LogError) {
+            let answer = try body()
+            try joined?.execute("COMMIT")
+            transaction?.checkpointOfHeartbeats?.run()
+            return answer
+        } catch {
+            throw heartbeats?.recovering(from: error) ?? error
+        }
     }
 
     private func table(of topic: Topic) throws(LogError) -> LogTable {

@@ -59,7 +59,8 @@ extension LogTable {
     fileprivate func expire(_ partition: TopicPartition, before moment: Timestamp, max: Int)
         throws(LogError) -> (changed: Bool, isDone: Bool)
     {
-        guard try lastExpired(partition, moment, max) != nil else { return (false, true) }
+        let expired = try reading { () throws(LogError) in try lastExpired(partition, moment, max) }
+        if expired == nil { return (false, true) }
         return try write { () throws(LogError) in
             guard let last = try lastExpired(partition, moment, max) else { return (false, true) }
             let head = try head(of: partition)
