@@ -147,7 +147,7 @@ package actor SharedLog {
     func hasDecision(_ number: UInt64, of cluster: ClusterID?) -> Bool {
         let state =
             cluster.map { follower?.state(of: $0) }
-            ?? follower?.projection.clusters.first(where: \.isKept)
+            ?? follower?.projection.keptClusters.first
         return state.map { $0.head.sequence.value >= number } ?? false
     }
 
@@ -306,7 +306,7 @@ package actor SharedLog {
         _ reader: any LogReader, _ log: any EventLog
     ) async throws -> [TopicPartition: Offset] {
         let now = max(Self.now, follower?.projection.newest ?? .zero)
-        let states = follower?.projection.clusters ?? []
+        let states = follower?.projection.keptClusters ?? []
         let begin =
             states.map { $0.evidenceBegin(now, given: checkpoints.values) - $0.reportLookBack }
             .min() ?? now

@@ -1,6 +1,6 @@
 package import MusterCommandLine
 import MusterCore
-import MusterJournal
+package import MusterJournal
 package import MusterLog
 package import MusterModel
 package import MusterRuntime
@@ -20,7 +20,7 @@ package struct ClusterNames {
     package init(of log: any EventLog) async throws {
         do {
             let projection = try await ProjectionLoader().load(log)
-            self.init(known: projection.clusters.filter(\.isKept).map(\.id))
+            self.init(known: projection.keptClusters.map(\.id))
         } catch ProjectionError.empty {
             self.init(known: [])
         } catch LogError.permission {
@@ -76,5 +76,12 @@ extension ClusterState {
     package var isKept: Bool {
         head.sequence.value > 0
             && !(nodes.isEmpty && groups.isEmpty && changes.isEmpty && policy == nil)
+    }
+}
+
+extension Projection {
+    /// The clusters that are not forgotten, in the order of their names.
+    package var keptClusters: [ClusterState] {
+        reader.clusters.lazy.map(\.state).filter(\.isKept).sorted { $0.id < $1.id }
     }
 }

@@ -55,7 +55,7 @@ package struct Query {
     /// The requested cluster, or all clusters in the order of their names.
     package func clusters() throws -> [ClusterState] {
         guard let name = scope.cluster else {
-            return projection.clusters.filter(\.isKept)
+            return projection.keptClusters
         }
         // A cluster that was removed still has a history.
         guard let found = decided(name) else { throw Self.unknown(name) }
@@ -89,7 +89,7 @@ package struct Query {
     package var shares: Int32 { Int32(clamping: projection.reader.header?.partitions ?? 1) }
 
     /// Whether a command has to name its cluster.
-    package var hasSeveralClusters: Bool { projection.clusters.count(where: \.isKept) > 1 }
+    package var hasSeveralClusters: Bool { projection.keptClusters.count > 1 }
 
     /// Whether suggested commands have to name the cluster, or this command has named it.
     package var namesCluster: Bool {

@@ -75,7 +75,7 @@ package struct RequestRun: Sendable {
 
     /// A typing error in the name would create another cluster.
     private func sayNew(_ name: ClusterID, _ query: Query) throws {
-        var names = ClusterNames(known: query.projection.clusters.filter(\.isKept).map(\.id))
+        var names = ClusterNames(known: query.projection.keptClusters.map(\.id))
         try names.refuseOuterSpace(name)
         requester.context.note(
             names.warning(of: name) ?? """

@@ -22,7 +22,7 @@ struct JournalTrouble {
                     from a copy
                     """)
         }
-        return reader.sorted.compactMap { of($0) } + rootless
+        return reader.clusters.compactMap { of($0) }.sorted { $0.cluster < $1.cluster } + rootless
     }
 
     /// The head of a chain in the format of command arguments: `SEQ:HASH`.

@@ -68,7 +68,7 @@ enum WaitCommand {
         defer { live.end() }
         let chosen = query.scope.cluster
         while true {
-            let states = follower.projection.clusters.filter(\.isKept)
+            let states = follower.projection.keptClusters
             if chosen == nil, states.count > 1, conditions.contains(where: { $0.cluster == nil }) {
                 // Explains that the cluster must be named.
                 _ = try query.cluster()

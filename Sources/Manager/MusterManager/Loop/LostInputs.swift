@@ -51,7 +51,7 @@ package struct LostInputs: Hashable, Sendable {
                 let checkpoint = projection.checkpoints.first { $0.partition == share }
                 let lost = LostInputs(
                     place, try await log.range(of: place),
-                    passed: projection.clusters.compactMap { $0.next[place] }.max(),
+                    passed: projection.reader.clusters.compactMap { $0.state.next[place] }.max(),
                     resume: checkpoint?.positions[place],
                     isReplaced: try await isReplaced(place, checkpoint?.marks[place], log))
                 if let lost { all.append(lost) }
