@@ -1,5 +1,7 @@
 import MusterAllocator
 import MusterModel
+import MusterReports
+import MusterVerdicts
 import Testing
 
 /// Rules 8.4 and 8.8: what placement makes of the reports about disks.
@@ -44,6 +46,38 @@ import Testing
         world.fill(0, toPercent: 93)
         world.run(minutes: 20)
         #expect(world.moves.count == moves)
+    }
+
+    @Test func `a report during a move does not send the replica back`() {
+        var world = SpaceWorld(Array(repeating: .init(), count: 3) + [.init(otherData: 740)])
+        world.reportsDuringMoves = true
+        for _ in 0..<8 { world.addGroup(size: 90, on: [0, 1, 2]) }
+        world.run(minutes: 10)
+        #expect(world.moves.map(\.target) == [3])
+    }
+
+    @Test mutating func `a second wrong report gets its own time for a correction`() {
+        let full = [0: DiskSpace(free: 0, total: 1000 << 30)]
+        world.run(minutes: 1)
+        world.run(minutes: 1, wrongReports: [0: DiskSpace(free: 1000 << 30, total: 1000 << 30)])
+        world.run(minutes: 2, wrongReports: full)
+        #expect(world.moves.isEmpty)
+        world.run(minutes: 1, wrongReports: full)
+        #expect(!world.moves.isEmpty)
+    }
+
+    @Test func `a size counts in the report that first shows its sender as the leader`() {
+        let (node, group) = (VotingGroup.name(0), GroupID(unchecked: "new"))
+        var report = GroupsReport(observer: VotingGroup.identity(node), groups: [])
+        report.sizes = [ReplicaSize(group: group, bytes: 1 << 30)]
+        let reports = NodeReports(Situation(world.state, evidence: Evidence(), at: world.state.at))
+        #expect(reports.eventsForChangedSizes(in: report).isEmpty)
+
+        let election = Event.group(.leaderObserved(group, leader: node, term: Term(1)))
+        #expect(
+            reports.eventsForChangedSizes(in: report, after: [election]) == [
+                .group(.sizeObserved(group, 1 << 30))
+            ])
     }
 
     @Test mutating func `new data is not taken for space that was already freed`() {

@@ -22,6 +22,8 @@ struct SpaceWorld {
     var machines: [Machine] = []
     /// How long the engine keeps the data of a replica that has left.
     var freeingDelay = Duration.zero
+    /// Whether both nodes report the effect of a move before that move ends, as during a long copy.
+    var reportsDuringMoves = false
     var moves: [(source: Int, target: Int, size: Int)] = []
     private(set) var groups: [(size: Int, machines: [Int])] = []
     private var leftovers: [(machine: Int, size: Int, until: Timestamp)] = []
@@ -75,14 +77,19 @@ struct SpaceWorld {
     mutating func run(minutes: Int, wrongReports: [Int: DiskSpace] = [:]) {
         for _ in 0..<minutes {
             state.at = state.at + .seconds(60)
-            for machine in machines.indices where machines[machine].reportsSpace {
-                var report = GroupsReport(observer: Self.identity(machine), groups: [])
-                report.space = wrongReports[machine] ?? space(machine)
-                for event in NodeReports(situation).eventsForChangedSizes(in: report) {
-                    state.apply(event, id: .zero)
-                }
+            for machine in machines.indices {
+                report(wrongReports[machine] ?? space(machine), of: machine)
             }
             settle()
+        }
+    }
+
+    private mutating func report(_ space: DiskSpace, of machine: Int) {
+        guard machines[machine].reportsSpace else { return }
+        var report = GroupsReport(observer: Self.identity(machine), groups: [])
+        report.space = space
+        for event in NodeReports(situation).eventsForChangedSizes(in: report) {
+            state.apply(event, id: .zero)
         }
     }
 
@@ -156,10 +163,13 @@ struct SpaceWorld {
             return
         }
         state.apply(.move(.started(group, move, proofs: [])), id: .zero)
-        state.apply(.move(.ended(group, nil)), id: .zero)
         groups[index].machines.replace([source], with: [target])
-        storeGroup(index)
         leftovers.append((source, groups[index].size, state.at + freeingDelay))
+        if reportsDuringMoves {
+            for machine in [source, target] { report(space(machine), of: machine) }
+        }
+        state.apply(.move(.ended(group, nil)), id: .zero)
+        storeGroup(index)
         moves.append((source, target, groups[index].size))
         #expect(percentUsed(target) <= 85, "a move has filled its target")
     }

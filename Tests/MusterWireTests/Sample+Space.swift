@@ -53,6 +53,12 @@ extension Sample {
         return state
     }()
 
+    static let arrivalState: ClusterState = {
+        var state = unsettledSpaceState
+        state.nodes[n1]?.arrivedBytes = 1 << 32
+        return state
+    }()
+
     static let onsetState: ClusterState = {
         var onsets = NodeOnsets()
         (onsets.leaving, onsets.conflict, onsets.recovery) = (time(1), time(2), time(3))

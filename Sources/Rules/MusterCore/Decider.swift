@@ -108,7 +108,7 @@ struct Decider: ComponentWithAllocator {
             events.insert(
                 contentsOf: nodeReports.eventsForChangedProblems(
                     in: report, appendedAt: appendedAt), at: 0)
-            events += nodeReports.eventsForChangedSizes(in: report)
+            events += nodeReports.eventsForChangedSizes(in: report, after: events)
             events += nodeReports.eventsForChangedInventory(in: report)
             return events
         case .groupDeleted(let identity, let group, let reported):

@@ -206,7 +206,11 @@ package struct NodeReports: RuleComponent {
 
     /// Rule 8.8: the events that record the node's free disk space and the sizes of its groups.
     /// Small changes and impossible values of space are not recorded.
-    package func eventsForChangedSizes(in report: GroupsReport) -> [Event] {
+    ///
+    /// - Parameter earlier: the other events of this report, which may record that its sender leads.
+    package func eventsForChangedSizes(in report: GroupsReport, after earlier: [Event] = [])
+        -> [Event]
+    {
         guard report.space != nil || !report.sizes.isEmpty,
             cluster.acceptsReports(from: report.observer),
             let nodeState = nodes.stateIfCurrent(report.observer)
@@ -215,16 +219,22 @@ package struct NodeReports: RuleComponent {
         var events: [Event] = []
         if let space = report.space, space.isPossible {
             let hasChanged = nodeState.space.map(space.isNews(after:)) ?? true
-            // The first report after a replica has left shows whether its space was freed.
-            let isAwaited = (nodeState.vacatedSpace?.unreportedBytes ?? 0) > 0
+            // The first report after a move shows what that move has done to the space.
+            let isAwaited =
+                nodeState.arrivedBytes > 0 || (nodeState.vacatedSpace?.unreportedBytes ?? 0) > 0
             if hasChanged || isAwaited { events.append(.node(.spaceObserved(node, space))) }
+        }
+        var newLeaders = SortedMap<GroupID, NodeID>()
+        for case .group(.leaderObserved(let group, let leader, _)) in earlier {
+            newLeaders[group] = leader
         }
         for var size in report.sizes {
             if size.bytes > DiskSpace.bytesMax { size.bytes = 0 }
-            let hasChanged = groups.look(size.group) {
-                $0.leader == node && size.isNews(after: $0.bytes)
+            let known = groups.look(size.group) { (leader: $0.leader, bytes: $0.bytes) }
+            let leader = newLeaders[size.group] ?? known?.leader
+            if leader == node, size.isNews(after: known?.bytes ?? 0) {
+                events.append(.group(.sizeObserved(size.group, size.bytes)))
             }
-            if hasChanged == true { events.append(.group(.sizeObserved(size.group, size.bytes))) }
         }
         return events
     }

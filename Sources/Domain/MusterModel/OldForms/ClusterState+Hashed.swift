@@ -6,7 +6,7 @@ extension ClusterState {
         state.breaks = []
         state.nodes.updateAll {
             ($0.repetition, $0.failedCopies, $0.failedLeads) = (nil, nil, nil)
-            $0.wasInDeletedGroup = false
+            ($0.wasInDeletedGroup, $0.arrivedBytes) = (false, 0)
             ($0.spaceJump, $0.vacatedSpace, $0.onsets) = (nil, nil, nil)
         }
         state.groups.updateAll {

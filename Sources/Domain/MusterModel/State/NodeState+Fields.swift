@@ -232,6 +232,11 @@ extension NodeState {
         _modify { yield &fields.own.value.vacatedSpace }
     }
 
+    package var arrivedBytes: UInt64 {
+        get { fields.shared.value.arrivedBytes }
+        _modify { yield &fields.own.value.arrivedBytes }
+    }
+
     package var inventory: Inventory? {
         get { fields.shared.value.inventory }
         _modify { yield &fields.own.value.inventory }

@@ -89,6 +89,9 @@ package struct NodeState: Hashable, Sendable {
         @Boxed var spaceJump: SpaceJump?
         /// Nil if no space of a moved replica remains to be freed.
         @Boxed var vacatedSpace: VacatedSpace?
+        /// What `space` counts for the moves to this disk that have ended since its last report. That
+        /// report may have included these bytes already.
+        var arrivedBytes: UInt64 = 0
         /// Nil if its agent has reported none.
         @Boxed var inventory: Inventory?
         /// Nil if it has none of these conditions.

@@ -56,6 +56,9 @@ extension NodeState: WireKeyed, WireMapValue {
         try field("spaceJump", &spaceJump, since: 13, "The last sudden change of its space.")
         try field("vacatedSpace", &vacatedSpace, since: 13, "The space of replicas that have left.")
         try field("onsets", &onsets, since: 14, "When its present conditions began.")
+        try field(
+            "arrivedBytes", &arrivedBytes, since: 16, default: 0,
+            "The bytes of the moves to it that have ended since its last report of space.")
     }
 
     private mutating func visitPermits<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {

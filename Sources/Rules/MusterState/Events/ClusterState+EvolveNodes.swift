@@ -95,7 +95,7 @@ extension ClusterState {
             (new.notes, new.strays) = (old.notes, old.strays)
             (new.overruledIn, new.overruledUntil) = (old.overruledIn, old.overruledUntil)
             (new.problems, new.onsets) = (old.problems, old.onsets)
-            new.space = old.space
+            (new.space, new.arrivedBytes) = (old.space, old.arrivedBytes)
             (new.spaceJump, new.vacatedSpace) = (old.spaceJump, old.vacatedSpace)
             new.failedCopies = old.failedCopies?.withBackoffEnded(at: at)
             new.failedLeads = old.failedLeads?.withBackoffEnded(at: at)

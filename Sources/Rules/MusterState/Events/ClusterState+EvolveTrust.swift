@@ -35,9 +35,7 @@ extension ClusterState {
         if let node = move.newNode {
             nodes.update(node) { nodeState in
                 nodeState.failedCopies = nil
-                if let free = nodeState.space?.free {
-                    nodeState.space?.free = free.saturating(minus: bytes)
-                }
+                nodeState.occupySpace(bytes: bytes)
             }
         }
         if let node = nodeThatGainsSpace(from: move) {

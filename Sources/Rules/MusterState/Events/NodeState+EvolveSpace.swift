@@ -9,13 +9,22 @@ extension NodeState {
     private static let freeingDelayMax: Duration = .seconds(15 * 60)
 
     mutating func recordSpace(_ new: DiskSpace?, at now: Timestamp) {
-        defer { space = new }
+        defer { (space, arrivedBytes) = (new, 0) }
         forgetExpiredRecordsOfSpace(at: now)
         guard let old = space, let new else { return }
-        if spaceJump == nil, new.isJump(after: old) {
-            spaceJump = SpaceJump(totalBefore: old.total, until: now + Self.correctionDelayMax)
+        if new.isJump(after: old) {
+            spaceJump = SpaceJump(
+                totalBefore: spaceJump?.totalBefore ?? old.total,
+                until: now + Self.correctionDelayMax)
         }
         vacatedSpace = vacatedSpace?.remainder(afterChangeFrom: old, to: new)
+    }
+
+    /// Counts the space of a replica that has arrived as used, without waiting for the next report.
+    mutating func occupySpace(bytes: UInt64) {
+        let occupied = min(bytes, space?.free ?? 0)
+        space?.free -= occupied
+        arrivedBytes = arrivedBytes.saturating(plus: occupied)
     }
 
     /// Counts the space of a replica that has left as free, without waiting for the next report.
