@@ -10,9 +10,10 @@ import sys
 import unittest
 
 import test_etcd
+from amqp_reader import read_stream
 from patience import PATIENCE
 from rabbit_cluster import RabbitCluster
-from test_rabbitmq import POLICY, Muster, until
+from test_rabbitmq import POLICY, Muster, is_old, until
 
 REFUSED = 6
 # With this option, only the check of the agent can refuse.
@@ -134,6 +135,33 @@ class PartitionTests(unittest.TestCase):
         self.victim.start()
         self.victim.until_started()
         self.assertEqual(self.victim.messages("newer"), [self.victim.name])
+
+    def test_two_stream_coordinators_become_one_by_the_advice(self):
+        if not is_old(self.first):
+            self.skipTest("later releases found no second coordinator")
+        single = {"x-queue-type": "stream", "x-initial-cluster-size": 1}
+        self.cuts()
+        self.declares(self.first, "events", **single)
+        self.declares(self.victim, "founding", **single)
+        self.victim.control("delete_queue", "founding")
+        self.repairs_network()
+        # RabbitMQ forgets the partition with that process, and the agent must not.
+        self.victim.evaluate("exit(whereis(rabbit_node_monitor), kill)")
+        self.declares(self.victim, "newer")
+        self.names("queues of its own, such as newer")
+        self.stops(self.victim)
+        self.victim.start()
+        self.victim.until_started()
+        self.declares(self.victim, "other", **single)
+
+        self.assertNotIn("restore_streams", self.names("two stream coordinators"))
+        for function in ("unite_coordinators", "restore_streams"):
+            node, call = re.search(rf"`rabbitmqctl -n (\S+) eval '(\w+:{function}.*?)'`", self.names(function)).groups()
+            next(each for each in self.cluster.brokers if each.name == node).control("eval", call)
+        until("status is well", lambda: self.muster.run("status", check=False).returncode == 0)
+        for name, broker in (("events", self.first), ("other", self.victim)):
+            until(f"{name} confirms a message", lambda name=name, broker=broker: broker.publish(name, "last"))
+            self.assertIn(broker.name, read_stream(("127.0.0.1", broker.amqp), name, "last"))
 
     def test_status_is_not_well_while_rabbitmq_counts_a_stopped_broker_without_queues(self):
         spare = self.cluster.new_broker()

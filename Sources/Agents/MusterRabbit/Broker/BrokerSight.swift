@@ -37,6 +37,10 @@ package struct BrokerSight: Hashable, Sendable {
         case raftEnded = "raft_ended"
         /// The stream coordinator, which this broker leads, does not know a stream.
         case forgottenStream = "forgotten_stream"
+        /// Other brokers run a stream coordinator beside the one that this broker leads.
+        case secondCoordinator = "second_coordinator"
+        /// RabbitMQ restarts brokers after a partition, whatever queues they lose.
+        case autoheal
         /// The folder of a quorum queue's member is missing, so no restart brings that member back.
         case memberWithoutFiles = "member_without_files"
         /// A virtual host has stopped on this broker, which then refuses its clients.

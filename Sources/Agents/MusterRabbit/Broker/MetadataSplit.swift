@@ -26,6 +26,9 @@ struct MetadataSplit: Sendable {
     /// The queues that this side could have declared alone. An unreached broker may lack each of them.
     private let localQueues: [Harm]
 
+    /// How each problem of a broker that has to restart begins.
+    fileprivate static let opening = "a partition of the network has cut the broker"
+
     /// The result of `split`; nil if all running brokers share one copy.
     ///
     /// - Parameter roster: tells which of the brokers that do not answer are stopped.
@@ -111,14 +114,14 @@ struct MetadataSplit: Sendable {
                 )
                 : Self.problemOfPartition(". The broker is closed to clients", advice: restart)
         }
-        let opening = isOpen ? "" : "run `\(broker.rabbitmqctl) resume_listeners`, "
+        let reopening = isOpen ? "" : "run `\(broker.rabbitmqctl) resume_listeners`, "
         return NodeProblem(
             .alarm,
-            "a partition of the network has cut the broker \(broker) off from RabbitMQ's cluster, and it has "
+            "\(Self.opening) \(broker) off from RabbitMQ's cluster, and it has "
                 + "queues of its own, such as \(unsharedNames)",
             advice:
                 "the other brokers do not know these queues, and a restart would delete their messages. So keep "
-                + "publishers away from it, \(opening)let consumers empty these queues, and delete each of them there "
+                + "publishers away from it, \(reopening)let consumers empty these queues, and delete each of them there "
                 + "with `\(broker.rabbitmqctl) delete_queue`. The broker then needs a restart")
     }
 
@@ -153,7 +156,7 @@ struct MetadataSplit: Sendable {
     private static func problemOfPartition(_ progress: String = "", advice: String) -> NodeProblem {
         NodeProblem(
             .alarm,
-            "a partition of the network has cut the broker off from RabbitMQ's cluster. RabbitMQ does not end "
+            "\(Self.opening) off from RabbitMQ's cluster. RabbitMQ does not end "
                 + "that state when the network works again, and the two sides keep separate metadata\(progress)",
             advice: advice)
     }
@@ -180,6 +183,9 @@ struct MetadataSplit: Sendable {
 }
 
 extension MemberRecord {
+    /// Whether its broker will give up its copy of the metadata. Whatever is changed there gets lost.
+    var hasDoomedMetadata: Bool { problems.contains { $0.text.hasPrefix(MetadataSplit.opening) } }
+
     /// What its agent says about the broker in this cluster; nil if the agent is away or cannot tell.
     fileprivate var hasRunningBroker: Bool? {
         let codes = problems.filter { $0.group == nil }.map(\.code)

@@ -14,6 +14,7 @@ static const unsigned char broker_module[] = {
 #embed "../Erlang/broker/forgotten_streams.erl" suffix(,)
 #embed "../Erlang/broker/own_groups.erl" suffix(,)
 #embed "../Erlang/broker/coordinator.erl" suffix(,)
+#embed "../Erlang/broker/second_coordinator.erl" suffix(,)
 #embed "../Erlang/broker/empty_queues.erl" suffix(,)
 #embed "../Erlang/broker/partition.erl" suffix(,)
 #embed "../Erlang/broker/check.erl" suffix(,)

@@ -33,6 +33,7 @@ extension BrokerSight {
                     advice: restart))
         }
         if defects.contains(.virtualHostDown) { found.append(Self.problemOfVirtualHost(on: own)) }
+        if defects.contains(.autoheal) { found.append(Self.warningAboutAutoheal) }
         if reconciles {
             found.append(
                 NodeProblem(
@@ -74,6 +75,21 @@ extension BrokerSight {
             )
         ]
     }
+
+    /// Whether other brokers may have another copy of the metadata. RabbitMQ's own list of partitions is not
+    /// enough, because it is empty after its process has crashed.
+    func maySplit(seenBy own: NodeID) -> Bool {
+        let isAnyApart = ownGroups.contains { group in
+            group.kind == .metadataStore
+                && group.members.contains { connected.contains($0) && group.applied[$0] == nil }
+        }
+        return isAnyApart || !partitioned.isEmpty || !hasMajority(seenBy: own)
+    }
+
+    private static let warningAboutAutoheal = NodeProblem(
+        .other,
+        "with autoheal, RabbitMQ itself deletes the queues that clients declare on one side of a partition",
+        advice: "set cluster_partition_handling = pause_minority if you have three or more brokers")
 
     private static func problemOfSuspendedListeners(on node: NodeID) -> NodeProblem {
         NodeProblem(

@@ -7,7 +7,9 @@ internal import MusterWire
 struct CoordinatorDiagnosis {
     let context: BrokerContext
 
-    func problems() async -> [NodeProblem] { await lostMajority() + forgottenStreams() }
+    func problems() async -> [NodeProblem] {
+        await lostMajority() + secondCoordinator() + forgottenStreams()
+    }
 
     /// Reports a stream coordinator without a majority, if none of its missing members can return.
     private func lostMajority() async -> [NodeProblem] {
@@ -37,6 +39,21 @@ struct CoordinatorDiagnosis {
                 advice:
                     "if one of these disks still exists, start its broker with it; otherwise run `\(command)` "
                     + "on its machine, and the other members continue with what they know")
+        ]
+    }
+
+    private func secondCoordinator() async -> [NodeProblem] {
+        // The next observation asks again.
+        guard context.sight.defects.contains(.secondCoordinator),
+            let command = try? await context.client.command(calling: "unite_coordinators()")
+        else { return [] }
+        return [
+            NodeProblem(
+                .alarm,
+                "the cluster has two stream coordinators, and each knows only its own streams",
+                advice:
+                    "run `\(command)` on its machine. That keeps this broker's coordinator, and deletes no message; "
+                    + "`muster status` then has the step for the streams of the other one")
         ]
     }
 

@@ -30,7 +30,9 @@ extension RabbitExecutor {
     ) async -> [NodeProblem] {
         let removed = removals.withLock { $0.note(roster) }
         let running = [options.node] + sight.connected
-        let first = running.filter { roster[$0]?.isActive ?? false }.min()
+        let first = running.filter {
+            roster[$0].map { $0.isActive && !$0.hasDoomedMetadata } ?? false
+        }.min()
         guard first == options.node else { return [] }
         await makeUpStreams(sight, roster)
         // Streams may keep a broker that somebody else has removed from RabbitMQ's cluster.

@@ -163,9 +163,11 @@ extension RabbitExecutor {
 
     /// A broker of the cluster, with what it knows; nil if this node is the first one.
     func otherBroker() async throws(ErlangProblem) -> (node: NodeID, sight: BrokerSight)? {
-        try await members().brokerToJoin(from: options.node) { node in
+        let roster = try await members()
+        return try await roster.brokerToJoin(from: options.node) { node in
+            if roster[node]?.hasDoomedMetadata == true { return nil }
             // Another one may answer.
-            try? await client(of: node).look()
+            return try? await client(of: node).look()
         }
     }
 

@@ -114,7 +114,7 @@ package final class RabbitExecutor: Executor {
     private func split(of sight: BrokerSight, among roster: SortedMap<NodeID, MemberRecord>) async
         -> MetadataSplit?
     {
-        let maySplit = !sight.partitioned.isEmpty || !sight.hasMajority(seenBy: options.node)
+        let maySplit = sight.maySplit(seenBy: options.node)
         do throws(ErlangProblem) {
             let split =
                 maySplit ? try await client.split(among: roster, patience: .seconds(2)) : nil

@@ -8,6 +8,7 @@ has_forgotten_stream(All) ->
     Unknown = [Q || is_leader(rabbit_stream_coordinator), Q <- streams(All), is_unknown(Q)],
     Unknown =/= [] andalso timer:sleep(500),
     lists:any(fun(Q) -> rabbit_amqqueue:lookup(amqqueue:get_name(Q)) =:= {ok, Q} end, Unknown)
+      andalso rival_coordinators() =:= []
   end,
   within(1500, false, Look) =:= true.
 
@@ -16,8 +17,12 @@ is_unknown(Q) ->
   rabbit_stream_coordinator:members(Id) =:= {error, not_found}.
 
 %% A person calls this. It returns the outcome for each stream.
+%% Two coordinators must not both elect writers for one stream.
 restore_streams() ->
-  [{name(Q), restore_stream(Q)} || Q <- streams(queues()), is_unknown(Q)].
+  case rival_coordinators() of
+    [] -> [{name(Q), restore_stream(Q)} || Q <- streams(queues()), is_unknown(Q)];
+    _ -> {error, "the cluster has two stream coordinators; ask `muster status` again"}
+  end.
 
 %% A majority of the replicas has every confirmed message, unless one of them has lost its disk.
 restore_stream(Q) ->

@@ -6,7 +6,8 @@
   make_up/1, has_start_blocker/1, stranded/1, empty_queues/1, admits/1, locked_out/1,
   split/1, module/1]).
 %% The advice of `muster status` names these.
--export([finish_declarations/0, shrink_coordinator/1, restore_streams/0, dismiss/1]).
+-export([finish_declarations/0, shrink_coordinator/1, restore_streams/0, dismiss/1,
+  unite_coordinators/0]).
 
 %% The agent waits for Limit milliseconds. If this went on, the observations of a busy broker would
 %% pile up, and none would end in time.
@@ -136,6 +137,8 @@ bytes(Measure) ->
 defects(All) ->
   [start_blocker || blocks_starts(All)] ++ [raft_ended || has_raft_ended()] ++
     [forgotten_stream || has_forgotten_stream(All)] ++
+    [second_coordinator || has_second_coordinator()] ++
+    [autoheal || heals_by_restarts()] ++
     [member_without_files || lists:any(fun lacks_files/1, All)] ++
     [virtual_host_down || has_stopped_virtual_host()] ++
     [listeners_suspended || has_suspended_listener()].

@@ -49,6 +49,12 @@ is_open(Listeners) ->
 pauses_without_others() ->
   application:get_env(rabbit, cluster_partition_handling) =:= {ok, pause_minority}.
 
+heals_by_restarts() ->
+  case application:get_env(rabbit, cluster_partition_handling) of
+    {ok, autoheal} -> not has_khepri();
+    _ -> false
+  end.
+
 %% The queues that one of these brokers lacks. It fails if a broker does not answer.
 unshared(Queues, Nodes) ->
   Sides = each(fun durable_queues_on/1, Nodes),
