@@ -52,7 +52,7 @@ struct CopySymptoms {
         }
         let engineGroups = EngineGroupHealth.all(in: state)
         return symptomsOfRemovedServers(neededBy: engineGroups)
-            + symptomsOfUnmanagedServers(missingFrom: engineGroups)
+            + symptomsOfUnmanagedServers(missingFrom: engineGroups.filter { $0.spare >= 0 })
             + (engineGroups.map(symptom) + symptomsOfUserGroups + symptomsOfNodes).compactMap(
                 \.self)
     }
@@ -70,6 +70,7 @@ struct CopySymptoms {
     }
 
     /// Muster neither starts nor removes a server that is none of its members, and the engine counts it for ever.
+    /// Both remedies need a majority of the group.
     private func symptomsOfUnmanagedServers(missingFrom groups: [EngineGroupHealth]) -> [Symptom] {
         groups.flatMap(\.missing).distinct.compactMap { node in
             let isStranger = state.nodes[node] == nil || state.membership(of: node) == .known
