@@ -32,7 +32,9 @@ extension Scene {
         }
         await log.close()
         try write("BEGIN;\n\(times)COMMIT;\n", to: "times.sql")
-        try sqlite(".read '\(folder.appending(path: "times.sql").path())'")
+        for file in ["muster.db", "muster.db-heartbeats"] {
+            try sqlite(".read '\(folder.appending(path: "times.sql").path())'", file: file)
+        }
         return truth
     }
 }

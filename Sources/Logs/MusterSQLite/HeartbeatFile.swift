@@ -95,11 +95,12 @@ struct HeartbeatFile {
 
     /// The last heartbeats of each partition, up to the first one that a power cut has damaged.
     func lastHeartbeats(of partitions: [TopicPartition], token: Int64) -> [Rescued] {
-        // Every error means that there is no more to rescue.
+        // After an error, there is nothing to rescue.
         guard let table = try? open(token: token), let newest = try? table.newest(of: partitions)
         else { return [] }
         return partitions.flatMap { partition in
             var found: [Rescued] = []
+            // An error ends the search like a damaged record.
             var next = try? table.offset(of: partition, since: newest - Self.rescuedPeriod)
             while let offset = next,
                 let heartbeat = try? intactHeartbeat(at: Position(partition, offset), in: table)

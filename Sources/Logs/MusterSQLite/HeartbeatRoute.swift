@@ -167,7 +167,7 @@ final class HeartbeatRoute {
     }
 
     private func loan() throws(LogError) -> Loan? {
-        let row = try main.database.prepare("SELECT token, boot, end_offset FROM heartbeat_loan")
+        let row = try main.database.prepare("SELECT token, boot_id, end_offset FROM heartbeat_loan")
         guard try row.step() else { return nil }
         defer { row.reset() }
         return Loan(token: row.integer(0), boot: row.text(1), end: row.integer(2))

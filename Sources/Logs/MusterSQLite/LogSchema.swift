@@ -94,7 +94,7 @@ enum LogSchema {
             ) STRICT, WITHOUT ROWID;
             CREATE TABLE heartbeat_loan (
               token INTEGER NOT NULL,
-              boot TEXT NOT NULL,
+              boot_id TEXT NOT NULL,
               end_offset INTEGER NOT NULL
             ) STRICT;
             CREATE TABLE heartbeat_readers (member TEXT PRIMARY KEY) STRICT, WITHOUT ROWID;

@@ -257,7 +257,9 @@ enum Incident {
         .log(
             fault: { scene in
                 try await scene.play(["wait 1m; request pause; request resume"])
-                try scene.sql("UPDATE records SET time = time - 30000")
+                for suffix in ["", "-heartbeats"] {
+                    try scene.sql("UPDATE records SET time = time - 30000", inFileEnding: suffix)
+                }
             }, says: "correct the clock",
             remedy: { try await $0.play(["wait 6s"]) })
     }

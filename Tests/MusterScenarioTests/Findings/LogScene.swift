@@ -74,8 +74,8 @@ final class LogScene {
     }
 
     /// Changes the file behind the back of the log.
-    func sql(_ statements: String) throws {
-        _ = try Tool.text(of: ["sqlite3", "-cmd", ".timeout 60000", path, statements])
+    func sql(_ statements: String, inFileEnding suffix: String = "") throws {
+        _ = try Tool.text(of: ["sqlite3", "-cmd", ".timeout 60000", path + suffix, statements])
     }
 
     /// Runs a command at the time of the script, and returns its output.
