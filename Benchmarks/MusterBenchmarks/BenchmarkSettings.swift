@@ -18,6 +18,9 @@ package struct BenchmarkSettings: Sendable {
     /// The path of the `muster` of an earlier release whose speed has to be kept; nil: none.
     package var earlierProgram: String?
 
+    /// How often programs take turns when they are compared.
+    var rounds: Int { divisor < 100 ? 5 : 1 }
+
     package init() {}
 
     /// Reads the options of `scripts/bench`, with `--brokers HOST:PORT` in place of `--kafka`.

@@ -17,15 +17,25 @@ struct BlockedRemovalBenchmark {
 
     var benchmark: Benchmark {
         Benchmark(Self.spans.flatMap { names($0.name) }, alias: "years") {
-            let fresh = try await costs(blockedFor: nil)
-            var figures: [Figure] = []
-            for span in Self.spans {
-                let blocked = try await costs(blockedFor: span.seconds)
-                figures += names(span.name).enumerated().map { index, name in
-                    Figure(name, blocked[index], "ms", baseline: fresh[index], wanted: .atMost(1.5))
+            var meters: [ProgramMeter] = []
+            // The fresh log is last, so that it is still fresh.
+            for span in Self.spans.map({ Optional($0.seconds) }) + [nil] {
+                meters.append(
+                    ProgramMeter(program: program, staged: try await stage(blockedFor: span)))
+            }
+            let status = try await ProgramMeter.inTurns(meters, rounds: settings.rounds) {
+                try await $0.query("status", expecting: "service-0", codes: [0, 3])
+            }
+            // A second manager would find the checkpoints of the first.
+            let manager = try await ProgramMeter.inTurns(meters, rounds: 1) {
+                try await $0.newManager().milliseconds
+            }
+            for meter in meters { await meter.staged.close() }
+            return Self.spans.enumerated().flatMap { index, span in
+                zip(names(span.name), [status, manager]).map { name, costs in
+                    Figure(name, costs[index], "ms", baseline: costs.last, wanted: .atMost(1.5))
                 }
             }
-            return figures
         }
     }
 
@@ -35,10 +45,8 @@ struct BlockedRemovalBenchmark {
         }
     }
 
-    /// The milliseconds, in the order of `names`.
-    ///
     /// - Parameter span: in seconds, before the division; nil if no node dies.
-    private func costs(blockedFor span: Int?) async throws -> [Double] {
+    private func stage(blockedFor span: Int?) async throws -> StagedLog {
         let seconds = (span ?? 0) / settings.divisor
         let staged = try await StagedLog(
             path: "\(directory)/blocked-\(span ?? 0).db", age: Self.life + Self.delay + seconds)
@@ -55,11 +63,6 @@ struct BlockedRemovalBenchmark {
         guard blockedCount == (span == nil ? 0 : 1) else {
             throw BenchmarkFailure("\(blockedCount) removals are blocked")
         }
-
-        let meter = ProgramMeter(program: program, staged: staged)
-        let status = try await meter.query("status", expecting: "service-0", codes: [0, 3])
-        let manager = try await meter.newManager().milliseconds
-        await staged.close()
-        return [status, manager]
+        return staged
     }
 }

@@ -15,19 +15,34 @@ struct ProgramMeter {
 
     private var logOption: [String] { ["--log", staged.log.url] }
 
-    /// The best of several runs of a command.
+    /// The least value of each meter. They take turns, so that a change in the speed of the machine
+    /// affects all of them.
+    static func inTurns(
+        _ meters: [ProgramMeter], rounds: Int, _ measure: (ProgramMeter) async throws -> Double
+    )
+        async throws -> [Double]
+    {
+        var least = meters.map { _ in Double.infinity }
+        for _ in 0..<rounds {
+            for (index, meter) in meters.enumerated() {
+                least[index] = min(least[index], try await measure(meter))
+            }
+        }
+        return least
+    }
+
+    /// One run of a command.
     ///
     /// - Throws: if its output lacks `text`, or its exit code is not one of `codes`.
     func query(_ words: String..., expecting text: String?, codes: Set<Int32> = [0]) async throws
         -> Double
     {
-        try await best {
-            let (seconds, out) = try await Tool.timed([program] + words + logOption, codes: codes)
-            if let text, !out.contains(text) {
-                throw BenchmarkFailure("\(words) does not say \(text): \(out.suffix(2000))")
-            }
-            return seconds
+        try await staged.keepUp()
+        let (seconds, out) = try await Tool.timed([program] + words + logOption, codes: codes)
+        if let text, !out.contains(text) {
+            throw BenchmarkFailure("\(words) does not say \(text): \(out.suffix(2000))")
         }
+        return seconds * 1000
     }
 
     /// The best of several scrapes of `muster serve`.

@@ -12,7 +12,7 @@ struct ReleasePair {
     init?(_ program: String, _ settings: BenchmarkSettings) {
         guard let earlier = settings.earlierProgram else { return nil }
         (present, self.earlier) = (program, earlier)
-        rounds = settings.divisor < 100 ? 5 : 1
+        rounds = settings.rounds
     }
 
     /// The medians of the decisions per second that `speed` measures for the two programs.

@@ -42,19 +42,20 @@ struct RemovedNodesBenchmark {
 
     var benchmark: Benchmark {
         Benchmark(Cost.allCases.map(name), alias: "years") {
-            var baselines = try await costs(stage(lives: 0))
-            let tenth = try await stage(lives: count / 10)
-            baselines[.at] = try await atPerMegabyte(tenth.staged)
-            await tenth.staged.close()
-            let old = try await stage(lives: count)
-            baselines[.life] = Double(old.lifeBytes.first) / 1000
-            let values = try await costs(old)
-            return Cost.allCases.compactMap { cost in
-                values[cost].map {
+            let (old, tenth, fresh) = (
+                try await stage(lives: count), try await stage(lives: count / 10),
+                try await stage(lives: 0)
+            )
+            var figures: [Figure] = []
+            for cost in Cost.allCases {
+                let values = try await measure(cost, of: old, beside: cost == .at ? tenth : fresh)
+                figures.append(
                     Figure(
-                        name(cost), $0, cost.unit, baseline: baselines[cost], wanted: cost.wanted)
-                }
+                        name(cost), values[0], cost.unit, baseline: values.dropFirst().first,
+                        wanted: cost.wanted))
             }
+            for cluster in [old, tenth, fresh] { await cluster.staged.close() }
+            return figures
         }
     }
 
@@ -66,30 +67,43 @@ struct RemovedNodesBenchmark {
             span: Self.span / settings.divisor)
     }
 
-    /// Measures the cluster, and closes its log.
-    private func costs(_ cluster: AutoscaledCluster) async throws -> [Cost: Double] {
-        let meter = ProgramMeter(program: program, staged: cluster.staged)
-        let id = cluster.staged.state.id
-        var costs: [Cost: Double] = [:]
-        costs[.status] = try await meter.query("status", expecting: id.text, codes: [0, 3])
-        costs[.why] = try await meter.query("why", "n0", expecting: "n0")
-        costs[.log] = try await meter.query("log", "--since", "1m", expecting: nil)
-        if cluster.lifeBytes.last > 0 {
-            let first = AutoscaledCluster.node(0).text
-            costs[.life] = Double(cluster.lifeBytes.last) / 1000
-            costs[.whyRemoved] = try await meter.query("why", first, expecting: "removed")
-            costs[.at] = try await atPerMegabyte(cluster.staged)
+    /// The value, and its baseline if the cost has one.
+    private func measure(_ cost: Cost, of old: AutoscaledCluster, beside young: AutoscaledCluster)
+        async throws -> [Double]
+    {
+        let both = [old, young].map { ProgramMeter(program: program, staged: $0.staged) }
+        let (id, rounds) = (old.staged.state.id, settings.rounds)
+        switch cost {
+        case .life: return [old.lifeBytes.last, old.lifeBytes.first].map { Double($0) / 1000 }
+        case .status:
+            return try await ProgramMeter.inTurns(both, rounds: rounds) {
+                try await $0.query("status", expecting: id.text, codes: [0, 3])
+            }
+        case .why:
+            return try await ProgramMeter.inTurns(both, rounds: rounds) {
+                try await $0.query("why", "n0", expecting: "n0")
+            }
+        case .whyRemoved:
+            return try await ProgramMeter.inTurns([both[0]], rounds: rounds) {
+                try await $0.query("why", AutoscaledCluster.node(0).text, expecting: "removed")
+            }
+        case .log:
+            return try await ProgramMeter.inTurns(both, rounds: rounds) {
+                try await $0.query("log", "--since", "1m", expecting: nil)
+            }
+        case .at:
+            return try await ProgramMeter.inTurns(both, rounds: rounds) {
+                try await $0.query("at", "10m", expecting: "n0")
+                    / (Double($0.staged.journalBytes) / 1e6)
+            }
+        case .scrape:
+            return try await ProgramMeter.inTurns(both, rounds: 1) { try await $0.scrape() }
+        case .memory:
+            return try await ProgramMeter.inTurns(both, rounds: 1) {
+                try await $0.newManager().megabytes
+            }
+        case .agent:
+            return try await ProgramMeter.inTurns(both, rounds: 1) { try await $0.newAgent(in: id) }
         }
-        costs[.scrape] = try await meter.scrape()
-        costs[.memory] = try await meter.newManager().megabytes
-        costs[.agent] = try await meter.newAgent(in: id)
-        await cluster.staged.close()
-        return costs
-    }
-
-    private func atPerMegabyte(_ staged: StagedLog) async throws -> Double {
-        let meter = ProgramMeter(program: program, staged: staged)
-        return try await meter.query("at", "10m", expecting: "n0")
-            / (Double(staged.journalBytes) / 1e6)
     }
 }
