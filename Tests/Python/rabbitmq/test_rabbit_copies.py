@@ -14,7 +14,7 @@ import test_etcd
 from amqp_reader import read_stream
 from patience import PATIENCE
 from rabbit_cluster import RabbitCluster
-from test_rabbitmq import MODULE, POLICY, Muster, is_old, record, until
+from test_rabbitmq import MODULE, POLICY, Muster, is_old, may_start, record, until
 
 # The arguments of queues that have their only copy on the broker at which they are declared.
 SINGLES = {
@@ -113,6 +113,26 @@ class CopyTests(unittest.TestCase):
     def gives_up(self, *names):
         risks = [word for name in names for word in ("--risk-group", name)]
         self.muster.request("replace", self.victim.name, "--with", self.victim.name, *risks, "--reason", "the disk is broken", cluster="mq")
+
+    def test_a_join_goes_on_after_a_power_cut_before_the_start_in_the_cluster(self):
+        if not is_old(self.first):
+            self.skipTest("later releases may start their Raft subsystem for the join")
+        until("the queue has a message", lambda: self.first.publish("orders", "old"))
+        self.powers_off()
+        self.victim.lose_disk()
+        self.muster.beside(self.victim)
+        self.muster.starts(self.victim)
+        self.muster.ends(self.victim)
+        self.victim.until_started()
+        self.victim.control("stop_app")
+        self.victim.control("join_cluster", self.first.name)
+        self.victim.kill()
+        self.assertFalse(may_start(self.victim.environment()))
+
+        self.muster.beside(self.victim)
+        self.muster.starts(self.victim)
+        until("the queue has its members", self.is_whole)
+        self.assertEqual(self.victim.messages("orders"), ["old"])
 
     def test_a_volume_that_misses_a_boot_loses_nothing_also_if_the_broker_starts_by_itself(self):
         queues = {name: SINGLES[name] for name in ("legacy", "single")}

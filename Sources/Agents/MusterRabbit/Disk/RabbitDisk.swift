@@ -68,9 +68,12 @@ package struct RabbitDisk: Sendable {
             }
             return data
         }
+        // A join that was interrupted before the next start leaves only Mnesia's schema. `mayStart` takes
+        // that for an empty disk, so the agent must too, or neither a person nor Muster could start it.
+        let hasOnlySchema = !mark.hasData && names.filter(Self.dataNames.contains) == ["schema.DAT"]
         for name in names {
             let file = place.isEmpty ? name : place + "/" + name
-            if Self.dataNames.contains(name) {
+            if Self.dataNames.contains(name), !hasOnlySchema {
                 try data.add(file, in: path)
             } else {
                 try data.addCompanion(file, in: path)
