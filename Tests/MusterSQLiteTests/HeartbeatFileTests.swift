@@ -213,8 +213,14 @@ struct HeartbeatFileTests {
         }
     }
 
-    @Test func `a file of somebody else with that name stays as it is`() async throws {
+    @Test(arguments: [false, true])
+    func `a file of somebody else with that name stays as it is`(hadOwnFile: Bool) async throws {
         try await withPlace { place in
+            if hadOwnFile {
+                let earlier = try await place.open()
+                try await beat("old", in: earlier)
+                await earlier.close()
+            }
             try Data("notes".utf8).write(to: place.second)
             let log = try await place.open()
             try await beat("a", in: log)

@@ -36,9 +36,7 @@ struct HeartbeatFile {
     var isWritable: Bool { access(file.path, R_OK | W_OK) == 0 || errno == ENOENT }
 
     /// Whether this process can give the file the owner of the log, and no other file has its name.
-    ///
-    /// - Parameter isNameTaken: whether the log has had such a file, whose header may be damaged by now.
-    func mayCreate(isNameTaken: Bool) -> Bool {
+    var mayCreate: Bool {
         var (main, present) = (stat(), stat())
         guard stat(mainPath, &main) == 0, [0, main.st_uid].contains(geteuid()),
             access(LogFile.directory(of: mainPath), W_OK) == 0
@@ -46,7 +44,7 @@ struct HeartbeatFile {
         if lstat(file.path, &present) != 0 { return errno == ENOENT }
         // A file that cannot be read is not proved to be one of heartbeats.
         return present.st_mode & S_IFMT == S_IFREG
-            && (isNameTaken || (try? file.checkHeader(of: Database(file, mode: .read))) != nil)
+            && (try? file.checkHeader(of: Database(file, mode: .read))) != nil
     }
 
     /// Opens the file; nil if it is missing or damaged, or belongs to another loan.
@@ -82,7 +80,7 @@ struct HeartbeatFile {
         }
     }
 
-    /// Deletes the file, unless it was replaced already, or the log is open only for reading.
+    /// Deletes the file if its inode is the one that had the loan's token. A read-only log deletes nothing.
     func delete(ifStill opened: Inodes) {
         if !file.options.isReadOnly, inodes.first == opened.first { unlink(file.path) }
     }

@@ -138,7 +138,7 @@ final class HeartbeatRoute {
     private func lend() throws(LogError) {
         let partitions = try partitions()
         let earlier = try loan()
-        guard !partitions.isEmpty, file.mayCreate(isNameTaken: earlier != nil) else { return }
+        guard !partitions.isEmpty, file.mayCreate else { return }
         let rescued = earlier.map { file.lastHeartbeats(of: partitions, token: $0.token) } ?? []
         let starts = try partitions.map(main.cut)
         // The wall clock may have gone back in a reboot, and the time of the log must not.
