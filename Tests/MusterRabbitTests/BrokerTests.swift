@@ -93,6 +93,10 @@ struct BrokerTests {
             }
             try Data().write(to: URL(filePath: broker.folder + "/go"))
             #expect(try await call(module, "say", limit: .seconds(600)) == .atom("ok"))
+            // This call finds no function, like one that came just before the compilation ended.
+            await #expect(throws: ErlangProblem.self) {
+                _ = try await call(module, "missing", limit: .seconds(600))
+            }
             #expect(try String(contentsOfFile: broker.folder + "/compiled", encoding: .utf8) == "x")
         }
     }

@@ -39,7 +39,8 @@ Load = fun(Node, Module, Text, Limit) ->
   Name = list_to_atom(lists:concat([Module, " for ", Node])),
   {_, Own} = spawn_monitor(fun() ->
     case catch register(Name, self()) of
-      true -> Compile(Node, Module, Text);
+      %% Another compilation may have ended since this call missed the module.
+      true -> erpc:call(Node, erlang, module_loaded, [Module]) orelse Compile(Node, Module, Text);
       _ ->
         Running = monitor(process, Name),
         receive {'DOWN', Running, _, _, End} -> End =:= noproc orelse exit(End) end
