@@ -143,7 +143,7 @@ package struct ChainSearch {
             if batches.isEmpty { break }
             for batch in batches {
                 for index in batch.indices where batch[index].offset.value < end {
-                    let record = batch.record(at: index)
+                    let record = batch.record(at: index, withHeaders: false)
                     guard let value = record.value, let envelope = JournalEnvelope(of: value),
                         envelope.cluster == cluster
                     else { continue }

@@ -17,9 +17,17 @@ extension ProjectionLoader {
             try await read(TopicPartition(.snapshots, partition), log, into: &found)
         }
         var snapshots = SortedMap<Int32, [Snapshot]>()
-        for (_, snapshot) in found.snapshots.sorted(by: { $0.key < $1.key }) {
-            guard let home = projection.reader.partition(of: snapshot.state.id) else { continue }
+        for cluster in found.snapshots.keys.sorted() {
+            guard let snapshot = found.snapshots[cluster],
+                let home = projection.reader.partition(of: cluster)
+            else { continue }
             snapshots.update(home, default: []) { $0.append(snapshot) }
+        }
+        var forgotten = SortedMap<Int32, [Snapshot]>()
+        for (partition, checkpoint) in found.checkpoints {
+            snapshots.update(partition) {
+                forgotten[partition] = UnchangedSnapshots.advance(&$0, by: checkpoint)
+            }
         }
         var journals = SortedMap<Int32, KnownJournal>()
         for partition in partitions {
@@ -36,7 +44,9 @@ extension ProjectionLoader {
             guard isTrue(checkpoint, own, journals) else { continue }
             projection.checkpoints.append(checkpoint)
             guard let journal = journals[checkpoint.partition] else { continue }
-            use(own.filter { journal.has($0.head) }, checkpoint, journal.end, &projection)
+            let proved =
+                own.filter { journal.has($0.head) } + (forgotten[checkpoint.partition] ?? [])
+            use(proved, checkpoint, journal.end, &projection)
         }
     }
 
@@ -90,7 +100,8 @@ extension ProjectionLoader {
         var versions: [[UInt8]?: [LogRecord]] = [:]
         // What is missing is folded from the journal.
         _ = try await log.eachRecord(of: partition) { batch, index in
-            let record = batch.record(at: index)
+            let isCheckpoint = batch[index].key?.starts(with: Self.checkpointPrefix) == true
+            let record = batch.record(at: index, withHeaders: isCheckpoint)
             if versions[record.key]?.count == Self.versionsMax {
                 versions[record.key]?.removeFirst()
             }

@@ -72,8 +72,8 @@ package struct ChainWalk {
         while end > range.lowerBound.value, next >= oldest, next.value > 0 {
             let from = end - min(size, end - range.lowerBound.value)
             var records: [LogRecord] = []
-            try await query.log.read(partition, in: Offset(from)..<Offset(end)) {
-                records.append($0)
+            try await query.log.readInPlace(partition, in: Offset(from)..<Offset(end)) {
+                records.append($0.record(at: $1, withHeaders: false))
             }
             found = try HistoryEntry.chained(in: records, upTo: &heads, where: isWanted) + found
             end = from

@@ -71,14 +71,6 @@ package struct ClusterNames {
     }
 }
 
-extension ClusterState {
-    /// Whether the cluster still has any content. A cluster without nodes and policy is not shown.
-    package var isKept: Bool {
-        head.sequence.value > 0
-            && !(nodes.isEmpty && groups.isEmpty && changes.isEmpty && policy == nil)
-    }
-}
-
 extension Projection {
     /// The clusters that are not forgotten, in the order of their names.
     package var keptClusters: [ClusterState] {

@@ -38,6 +38,10 @@ package struct Query {
     let keptEvidence: KeptEvidence?
     /// When the reading of the projection began, by the clock of this machine.
     package let asked: Timestamp
+    /// The append time of the newest journal record in the answer; nil if there is none.
+    package let newest: Timestamp?
+    /// Whether a command has to name its cluster.
+    package let hasSeveralClusters: Bool
 
     /// - Parameter asked: nil if the projection is current.
     package init(
@@ -50,13 +54,16 @@ package struct Query {
         self.context = context
         self.keptEvidence = keptEvidence
         self.asked = asked ?? Timestamp(milliseconds: context.now())
+        // Both need a look at every cluster that the log has ever had.
+        hasSeveralClusters = projection.reader.clusters.count { $0.state.isKept } > 1
+        newest = projection.reader.clusters.reduce(projection.newest) { newest, cluster in
+            max(newest ?? cluster.state.at, cluster.state.at)
+        }
     }
 
     /// The requested cluster, or all clusters in the order of their names.
     package func clusters() throws -> [ClusterState] {
-        guard let name = scope.cluster else {
-            return projection.keptClusters
-        }
+        guard let name = scope.cluster else { return projection.keptClusters }
         // A cluster that was removed still has a history.
         guard let found = decided(name) else { throw Self.unknown(name) }
         return [found]
@@ -88,9 +95,6 @@ package struct Query {
     /// The number of partitions among which the clusters are distributed.
     package var shares: Int32 { Int32(clamping: projection.reader.header?.partitions ?? 1) }
 
-    /// Whether a command has to name its cluster.
-    package var hasSeveralClusters: Bool { projection.keptClusters.count > 1 }
-
     /// Whether suggested commands have to name the cluster, or this command has named it.
     package var namesCluster: Bool {
         scope.isExplicit || hasSeveralClusters
@@ -114,13 +118,6 @@ package struct Query {
         let names = clusters.prefix(8).map { EscapedText($0.id.text) }
         let rest: EscapedText = clusters.count > 8 ? ", …" : ""
         return EscapedText.joined(names, by: ", ") + rest
-    }
-
-    /// The append time of the newest journal record in the answer; nil if there is none.
-    package var newest: Timestamp? {
-        projection.reader.clusters.reduce(projection.newest) { newest, cluster in
-            max(newest ?? cluster.state.at, cluster.state.at)
-        }
     }
 
     /// The moment that the answers are about: when the query began, or the time of the newest

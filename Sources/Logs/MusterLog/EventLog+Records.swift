@@ -36,7 +36,8 @@ extension EventLog {
         try await readInPlace(partition, in: range) { try body($0.record(at: $1)) }
     }
 
-    private func readInPlace(
+    /// The same without a copy of each record.
+    package func readInPlace(
         _ partition: TopicPartition, in range: Range<Offset>,
         _ body: (RecordBatch, Int) throws -> Void
     ) async throws {

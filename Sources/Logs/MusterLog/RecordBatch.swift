@@ -110,11 +110,13 @@ package final class RecordBatch: @unchecked Sendable {
     }
 
     /// A copy of the record that owns its bytes.
-    package func record(at index: Int) -> LogRecord {
+    ///
+    /// - Parameter withHeaders: false leaves them out. They cost more to copy than a small value.
+    package func record(at index: Int, withHeaders: Bool = true) -> LogRecord {
         let view = views[index]
         return LogRecord(
             position: Position(partition, view.offset), appended: view.appended,
-            key: view.key.map { [UInt8]($0) }, headers: headers(at: index),
+            key: view.key.map { [UInt8]($0) }, headers: withHeaders ? headers(at: index) : [],
             value: view.value.map { [UInt8]($0) })
     }
 }

@@ -20,6 +20,9 @@ package struct Checkpoint: Hashable, Sendable {
     /// A summary for each cluster of the partition that has a pending removal. Summaries may be
     /// missing, which only costs time.
     package var silences = SortedMap<ClusterID, SilenceSummary>()
+    /// A digest of the snapshots that are older than `journalFloor`. It says that they are still true
+    /// there. Nil if there are none.
+    package var unchanged: [UInt8]?
 
     package init(
         partition: Int32, positions: SortedMap<TopicPartition, Offset>, journalFloor: Offset,
@@ -38,6 +41,7 @@ package struct Checkpoint: Hashable, Sendable {
     /// ignore headers.
     private static let marksHeader = Array("marks".utf8)
     private static let silencesHeader = Array("silences".utf8)
+    private static let unchangedHeader = Array("unchanged".utf8)
     /// Larger summaries are left out, so that the log never refuses a checkpoint for its size.
     private static let silencesBytesMax = 512 << 10
 
@@ -50,6 +54,7 @@ package struct Checkpoint: Hashable, Sendable {
             // The checkpoint is true without the summaries, which a later release may have extended.
             silences = (try? reader.read(header, .exact, SortedMap.init(reading:))) ?? SortedMap()
         }
+        unchanged = headers.first { $0.name == Self.unchangedHeader }?.value
         guard let header = headers.first(where: { $0.name == Self.marksHeader }) else { return }
         marks = try reader.read(header.value ?? [], .input, SortedMap.init(reading:))
     }
@@ -65,6 +70,9 @@ package struct Checkpoint: Hashable, Sendable {
             key: Self.key(of: partition), value: value)
         if !marks.isEmpty {
             record.headers.append(Header(name: Self.marksHeader, value: marks.json()))
+        }
+        if let unchanged {
+            record.headers.append(Header(name: Self.unchangedHeader, value: unchanged))
         }
         if !silences.isEmpty, case let header = silences.json(),
             header.count <= Self.silencesBytesMax

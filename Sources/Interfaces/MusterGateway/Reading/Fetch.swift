@@ -91,7 +91,7 @@ struct Fetch {
         if wanted.isEmpty || isFull { return }
         let batches = try await source.archive.read(from: wanted, max: room.records)
         for batch in batches {
-            add(batch.indices.map(batch.record), to: batch.partition, next: batch.next)
+            add(batch.indices.map { batch.record(at: $0) }, to: batch.partition, next: batch.next)
         }
         guard batches.isEmpty else { return await pay(for: batches.reduce(0) { $0 + $1.bytes }) }
         // Compaction may have deleted the last records.

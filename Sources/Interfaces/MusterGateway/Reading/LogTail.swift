@@ -113,7 +113,7 @@ final class LogTail: Sendable {
     }
 
     private func take(_ batch: RecordBatch) {
-        let news = batch.indices.map(batch.record)
+        let news = batch.indices.map { batch.record(at: $0) }
         let waiters = state.withLock { state in
             state.recent[batch.partition]?.add(news, next: batch.next)
             return Array(state.waiters.values)

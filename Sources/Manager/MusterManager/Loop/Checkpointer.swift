@@ -138,6 +138,7 @@ package struct Checkpointer: Sendable {
             journalFloor: snapshots?.journalOffset ?? .zero, foldVersion: Projection.foldVersion,
             clusters: snapshots?.clusters ?? [], marks: marks)
         checkpoint.silences = silences
+        checkpoint.unchanged = snapshots?.unchanged
         var known = newest[partition]
         let hasMarks = known.map { !$0.marks.isEmpty } ?? false
         // Newer marks alone are no reason to publish.

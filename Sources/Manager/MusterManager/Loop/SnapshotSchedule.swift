@@ -8,8 +8,8 @@ internal import MusterWire
 /// Invariant: `coverage` counts only snapshots that the log has acknowledged.
 ///
 /// Example, with an interval of 1,000 records: a cluster with new decisions gets a snapshot after
-/// 1,000 records in its journal partition. An unchanged cluster gets a snapshot after 100,000
-/// records, so that readers need not start at its old offset forever.
+/// 1,000 records in its journal partition, and a forgotten cluster at once. An unchanged cluster gets
+/// one after 100,000 records. That limits the reading in the seconds after its next decision.
 package struct SnapshotSchedule: Sendable {
     private let interval: UInt64
     /// The newest snapshot of each cluster, by the cluster's index.
@@ -19,13 +19,15 @@ package struct SnapshotSchedule: Sendable {
 
     /// The point in the journal at which a snapshot was made.
     package struct Mark: Sendable {
-        fileprivate let sequence: SequenceNumber
+        fileprivate let head: Head
+        fileprivate let isForgotten: Bool
         fileprivate let journalOffset: Offset
         fileprivate var isAcknowledged = false
     }
 
     /// A reader with the snapshots of these clusters may start at this offset.
-    package typealias Coverage = (journalOffset: Offset, clusters: [ClusterID])
+    /// `unchanged` is the digest of `UnchangedSnapshots`.
+    package typealias Coverage = (journalOffset: Offset, clusters: [ClusterID], unchanged: [UInt8]?)
 
     package init(interval: UInt64) { self.interval = interval }
 
@@ -39,15 +41,19 @@ package struct SnapshotSchedule: Sendable {
         guard let position = reader.positions[partition] else { return [] }
         var snapshots: [(index: Int, mark: Mark, record: NewRecord?)] = []
         // With many clusters, there would otherwise be more snapshots than decisions.
-        let distanceMin = 4 * UInt64(reader.clusters.count { $0.partition == partition })
+        let distanceMin =
+            4 * UInt64(reader.clusters.count { $0.partition == partition && $0.state.isKept })
         for index in reader.clusters.indices
         where reader.clusters.span[index].partition == partition {
             if let tried = oversizedAt[index], position.value < tried.value + interval { continue }
             if let mark = newest[index] {
                 let recordsSince = position.value - min(position.value, mark.journalOffset.value)
-                let hasChanged = mark.sequence != reader.clusters.span[index].state.head.sequence
+                let hasChanged = mark.head != reader.clusters.span[index].state.head
+                let isNewlyForgotten =
+                    !mark.isForgotten && !reader.clusters.span[index].state.isKept
+                let isUrgent = isNewlyForgotten || isStopping && hasChanged
                 let distance = max(interval * (hasChanged ? 1 : 100), distanceMin)
-                if recordsSince < distance && !(isStopping && hasChanged) { continue }
+                if recordsSince < distance, !isUrgent { continue }
             }
             let cluster = reader.clusters[index]
             guard cluster.stopped == nil, cluster.headOffset != nil else { continue }
@@ -55,7 +61,9 @@ package struct SnapshotSchedule: Sendable {
                 journalOffset: position, headOffset: cluster.headOffset,
                 foldVersion: Projection.foldVersion, state: cluster.state)
             let record = snapshot.recordThatFits().map { NewRecord($0, partition) }
-            let mark = Mark(sequence: cluster.state.head.sequence, journalOffset: position)
+            let mark = Mark(
+                head: cluster.state.head, isForgotten: !cluster.state.isKept,
+                journalOffset: position)
             if newest[index] == nil { newest[index] = mark }
             oversizedAt[index] = record == nil ? position : nil
             snapshots.append((index, mark, record))
@@ -76,14 +84,20 @@ package struct SnapshotSchedule: Sendable {
 
     /// Nil unless every cluster with a decision in the partition has a snapshot in the log.
     package func coverage(of partition: Int32, _ reader: JournalReader) -> Coverage? {
-        let indexes = reader.clusters.indices.filter {
-            reader.clusters.span[$0].partition == partition
-                && reader.clusters.span[$0].headOffset != nil
+        var marks: [(cluster: ClusterID, mark: Mark)] = []
+        var starts: [Offset] = []
+        for (index, cluster) in reader.clusters.enumerated()
+        where cluster.partition == partition && cluster.headOffset != nil {
+            guard let mark = newest[index], mark.isAcknowledged else { return nil }
+            marks.append((cluster.state.id, mark))
+            let isUnchanged =
+                mark.head == cluster.state.head && cluster.stopped == nil
+                && cluster.cut.offset == nil
+            if !isUnchanged { starts.append(mark.journalOffset) }
         }
-        let marks = indexes.compactMap { newest[$0] }.filter(\.isAcknowledged)
-        guard marks.count == indexes.count, let offset = marks.map(\.journalOffset).min() else {
-            return nil
-        }
-        return (offset, indexes.map { reader.clusters.span[$0].state.id }.sorted())
+        guard let offset = starts.min() ?? marks.map(\.mark.journalOffset).max() else { return nil }
+        marks.sort { $0.cluster < $1.cluster }
+        let heads = marks.map(\.mark).filter { $0.journalOffset < offset }.map(\.head.hash)
+        return (offset, marks.map(\.cluster), UnchangedSnapshots.digest(ofHeads: heads))
     }
 }
