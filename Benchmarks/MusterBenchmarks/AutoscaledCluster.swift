@@ -64,11 +64,20 @@ struct AutoscaledCluster {
         }
     }
 
+    /// A node is forgotten long after its life, during that of another. So that decision counts for neither.
     private func journalBytes(ofLife number: Int) throws -> Int {
-        let before = staged.journalBytes
+        var bytes = 0
+        staged.onDecision = { record in
+            if case .node(.forgotten)? = try JournalRecordReader().decision(of: record).events.first
+            {
+                return
+            }
+            bytes += record.count
+        }
+        defer { staged.onDecision = nil }
         try live(number)
         try staged.pass(seconds: Self.calm)
-        return staged.journalBytes - before
+        return bytes
     }
 
     private func live(_ number: Int) throws {

@@ -90,6 +90,11 @@ package struct BenchmarkRun {
             RemovedNodesBenchmark(directory: directory, program: program, settings: settings)
                 .benchmark,
         ]
+            + Leftover.allCases.map {
+                LeftoverBenchmark(
+                    leftover: $0, directory: directory, program: program, settings: settings
+                ).benchmark
+            }
             + DiskWritesBenchmark(directory: directory, program: program, divisor: settings.divisor)
             .all
     }

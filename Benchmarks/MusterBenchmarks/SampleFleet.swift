@@ -26,7 +26,11 @@ struct SampleFleet {
     var founded: [NewRecord] {
         var patch = PolicyPatch()
         patch.joinPolicy = .listed
-        let ups = nodes.indices.map { index in
+        return [configured(patch, id: "configure")] + announced + observed(0, isSoft: false)
+    }
+
+    var announced: [NewRecord] {
+        nodes.indices.map { index in
             cluster.record(
                 .fact(
                     .nodeUp(
@@ -38,14 +42,17 @@ struct SampleFleet {
                                     group: $0, capabilities: Capabilities(), applied: LogIndex(1))
                             }))), "up-\(index)")
         }
-        return [configured(patch, id: "configure")] + ups + observed(0, isSoft: false)
     }
 
     func configured(_ patch: PolicyPatch, id: String) -> NewRecord {
+        requested(.configure(patch), id: id)
+    }
+
+    func requested(_ action: Request.Action, id: String) -> NewRecord {
         let request = Request(
             id: RequestID(unchecked: id), principal: Principal(unchecked: "bench"),
             reason: "", validFor: .seconds(3600), onlyAt: nil, overrides: [],
-            action: .configure(patch))
+            action: action)
         return cluster.record(.request(request), id)
     }
 
@@ -84,6 +91,24 @@ struct SampleFleet {
         return cluster.record(
             .fact(.groupObserved(GroupsReport(observer: leader, groups: [report]))), "news-\(index)"
         )
+    }
+
+    /// The nodes get a further group, which the first of them leads.
+    func created(_ group: GroupID) -> [NewRecord] {
+        let list = ListedGroups(
+            capabilities: Capabilities(), groups: [.init(group: group, applied: LogIndex(1))])
+        let report = GroupReport(
+            group: group, state: .leader, term: Term(1), leader: nodes[0].node,
+            applied: LogIndex(100),
+            view: view(0))
+        let facts: [Fact] =
+            nodes.map { .nodeGroups($0, version: 1, list) }
+            + [.groupObserved(GroupsReport(observer: nodes[0], groups: [report]))]
+        return facts.enumerated().map { cluster.record(.fact($1), "created-\(group)-\($0)") }
+    }
+
+    func deleted(_ group: GroupID) -> NewRecord {
+        cluster.record(.fact(.groupDeleted(nodes[0], group: group)), "deleted-\(group)")
     }
 
     private var living: ArraySlice<NodeIdentity> { nodes.dropLast(death == nil ? 0 : 1) }

@@ -19,6 +19,8 @@ final class StagedLog {
     private(set) var second = 0
     /// The bytes of all decisions so far.
     private(set) var journalBytes = 0
+    /// Gets the record of each decision.
+    var onDecision: (([UInt8]) throws -> Void)?
     private var world: LoopWorld
     private let file: BareSQLite
     private var unsaved: [LogRecord] = []
@@ -56,6 +58,7 @@ final class StagedLog {
 
     /// The state of the first cluster.
     var state: ClusterState { world.loop.reader.clusters[0].state }
+    var states: [ClusterState] { world.loop.reader.clusters.map(\.state) }
 
     // MARK: The past
 
@@ -72,7 +75,10 @@ final class StagedLog {
         var answers: [NewRecord] = []
         for record in exchange(&world.written, with: []) ?? [] {
             let topic = record.position.partition.topic
-            if topic == .journal { journalBytes += record.value?.count ?? 0 }
+            if topic == .journal, let value = record.value {
+                journalBytes += value.count
+                try onDecision?(value)
+            }
             if topic == .commands { answers.append(try Self.success(of: record)) }
             if topic == .heartbeats, record.appended < heartbeatsFrom {
                 lastSkippedHeartbeat = record
