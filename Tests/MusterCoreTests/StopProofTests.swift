@@ -78,6 +78,20 @@ struct StopProofTests {
         #expect(world.grant?.unchecked == "the agent of the node is away")
     }
 
+    @Test(arguments: [0, 1, 2] as [UInt32])
+    mutating func `metadata that needs no majority needs the agent`(_ needed: UInt32) {
+        var metadata = group("metadata", kind: "metadata", on: [0, 1, 2])
+        metadata.needed = needed
+        world.report(metadata, by: 1)
+        (world[1].isRunning, world[1].reports) = (false, false)
+        world.pass(seconds: 40)
+        for override in [Request.Override.alreadyDown, .protected] {
+            let refusal = world.askToStop(1) { $0.overrides = [override] }
+            #expect(refusal?.code == (needed < 2 ? .vetoed : nil))
+        }
+        #expect(world.askToStop(1) { $0.riskedGroups = ["metadata"] } == nil)
+    }
+
     @Test mutating func `a stopped server that its group will need may stop only at once`() {
         #expect(world.askToStop(2) == nil)
         world[1].isRunning = false

@@ -64,7 +64,9 @@ struct StopProof: RuleComponent {
         let provedHarms =
             (groups.compactMap { $0.unavoidableOutage(without: node) } + harmsToProtectedGroups)
             .compactMap { harmNotSupersededBy(check, $0) }
-        try throwIfRefused(refusalForUnacceptedHarms(among: provedHarms, and: check))
+        try throwIfRefused(
+            refusalForUnacceptedHarms(among: provedHarms, and: check)
+                ?? refusalIfCopyMayHaveDiverged)
 
         var grant = PermitGrant(
             permit, run: server.state(after: nodeReportsNeededAfter).runningProcess)
@@ -189,6 +191,25 @@ struct StopProof: RuleComponent {
         // If the server is already stopped, the groups that always depend on it are already
         // unavailable. Only the loss of a majority still matters.
         return server.isStopped ? harms.filter { $0.effect == .majority } : harms
+    }
+
+    /// A restart replaces a diverged copy, and deletes the data that only this copy knows. The node's last
+    /// report cannot rule that out, because a partition may have cut off its agent too.
+    ///
+    /// Scripts pass `protected` out of habit, so it counts only together with `alreadyDown`.
+    private var refusalIfCopyMayHaveDiverged: Refusal? {
+        guard server.isAgentUnavailable, !nodeState.blank || nodeState.inventory != nil
+        else { return nil }
+        var risks = request.risks
+        if !request.overrides.contains(.alreadyDown) { risks.overridesProtection = false }
+        let harms = ProtectedCopies(situation).groups(on: node).filter(\.canDiverge)
+            .map { $0.harm(.loss) }.filter { !risks.covers($0) }
+        if harms.isEmpty { return nil }
+        return .vetoed(
+            node,
+            "it cannot run while the agent is away. After a partition, \(harms.subject) may differ on this node, "
+                + "and a restart would delete what clients have created there. Start the agent, or repair its network"
+        )
     }
 
     private var reasonEngineCheckIsUnavailable: String {

@@ -74,6 +74,12 @@ package struct ProtectedGroups: Hashable, Sendable {
     /// Whether the groups work without one of their nodes when all others are well.
     package var canSpareMember: Bool { copies.count + behind.count > needed }
 
+    /// Whether the engine's own group goes on without a majority, so that each side of a partition can
+    /// have a different copy of it.
+    package var canDiverge: Bool {
+        belongsToEngine && Int(needed) * 2 <= copies.count + behind.count
+    }
+
     /// What the groups suffer if they have too few working copies without the node.
     ///
     /// - Parameter isRestart: whether the node returns with its disk.
