@@ -267,6 +267,12 @@ enum GoldenMessages {
                 journalOffset: Offset(1), headOffset: nil, foldVersion: 1, state: Sample.spaceState)
         ),
         (
+            "snapshot.elections",
+            Snapshot(
+                journalOffset: Offset(1), headOffset: nil, foldVersion: 1,
+                state: Sample.electionState)
+        ),
+        (
             "snapshot.arrival",
             Snapshot(
                 journalOffset: Offset(1), headOffset: nil, foldVersion: 1,

@@ -59,6 +59,16 @@ extension Sample {
         return state
     }()
 
+    static let electionState: ClusterState = {
+        var problem = NodeProblem(.alarm, "it lacks memory")
+        (problem.awaited, problem.blocksWrites) = ([n2], true)
+        var state = onsetState
+        state.nodes[n1]?.problems = [problem]
+        let first = ElectionSeries(at: time(1), after: nil, lease: .seconds(10))
+        state.groups[g1]?.elections = ElectionSeries(at: time(2), after: first, lease: .seconds(10))
+        return state
+    }()
+
     static let onsetState: ClusterState = {
         var onsets = NodeOnsets()
         (onsets.leaving, onsets.conflict, onsets.recovery) = (time(1), time(2), time(3))

@@ -18,6 +18,10 @@ package struct NodeProblem: Hashable, Sendable {
     package var addressChange: AddressChange?
     /// The running members that the node's server cannot reach, in order (rule 4.14).
     package var unreached: [NodeID] = []
+    /// The other nodes whose return would end it, in order.
+    package var awaited: [NodeID] = []
+    /// Whether the engine accepts no writes because of it. The code `noSpace` says that by itself.
+    package var blocksWrites = false
 
     /// What has changed since the engine's list last led to the node's server (rule 6.16).
     package enum AddressChange: String, CaseIterable, Hashable, Sendable {
@@ -111,7 +115,8 @@ package struct NodeProblem: Hashable, Sendable {
     package func isSame(as other: NodeProblem) -> Bool {
         code == other.code && group == other.group && preventsStart == other.preventsStart
             && followsRemoval == other.followsRemoval && addressChange == other.addressChange
-            && unreached == other.unreached
+            && unreached == other.unreached && awaited == other.awaited
+            && blocksWrites == other.blocksWrites
             && (followsRemoval ? text == other.text : Self.words(text) == Self.words(other.text))
     }
 

@@ -12,6 +12,7 @@ extension ClusterState {
         state.groups.updateAll {
             ($0.repetition, $0.disputedSince, $0.givenLeadership) = (nil, nil, nil)
             ($0.voterCountSince, $0.newestMemberSince, $0.tooFewVotersSince) = (nil, nil, nil)
+            $0.elections = nil
         }
         for var seat in seats.all where seat.step.blockedSince != nil {
             seat.step.blockedSince = nil

@@ -42,6 +42,11 @@ extension GroupState {
         _modify { yield &fields.own.value.newestMemberSince }
     }
 
+    package var elections: ElectionSeries? {
+        get { fields.shared.value.elections }
+        _modify { yield &fields.own.value.elections }
+    }
+
     package var disputedSince: Timestamp? {
         get { fields.shared.value.disputedSince }
         _modify { yield &fields.own.value.disputedSince }

@@ -43,6 +43,8 @@ package struct GroupState: Hashable, Sendable {
         var newestMemberSince: Timestamp?
         /// Nil if it has as many voters as it should have.
         @Boxed var tooFewVotersSince: Timestamp?
+        /// Its latest unplanned elections; nil if it has had none.
+        @Boxed var elections: ElectionSeries?
         @usableFromInline var trail = Trail()
     }
 

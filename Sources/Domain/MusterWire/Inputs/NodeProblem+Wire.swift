@@ -23,6 +23,12 @@ extension NodeProblem: WireObject {
         try field(
             "unreached", &unreached, since: 13, default: [],
             "The running members that the node's server cannot reach.")
+        try field(
+            "awaited", &awaited, since: 16, default: [],
+            "The other nodes whose return would end it.")
+        try field(
+            "blocksWrites", &blocksWrites, since: 16, default: false,
+            "With alarm: whether the engine accepts no writes because of it.")
     }
 }
 

@@ -198,6 +198,7 @@ extension GroupState: WireObject, WireMapValue {
             "tooFewVotersSince", &tooFewVotersSince, since: 14, "Since when it has too few voters.")
         try field(
             "newestMemberSince", &newestMemberSince, since: 14, "When a member was last added.")
+        try field("elections", &elections, since: 16, "Its latest unplanned elections.")
     }
 }
 

@@ -114,6 +114,7 @@ extension ClusterState {
         case .leaderObserved(let group, let leader, let term):
             createGroupIfMissing(group)
             recordFailureIfLeadershipWasShort(newLeader: leader, in: group, term: term)
+            countElection(in: group, term: term)
             groups.update(group) { ($0.leader, $0.term) = (leader, term) }
         case .configurationObserved(let group, let version, let members, let pending):
             let old = groups[group]?.configuration?.members

@@ -21,6 +21,16 @@ extension ClusterState {
         }
     }
 
+    /// Counts the election that has led to a new term, unless the earlier leader was held or the group is being changed.
+    mutating func countElection(in group: GroupID, term: Term) {
+        guard let (leader, earlierTerm) = groups.look(group, { ($0.leader, $0.term) }), let leader,
+            term > earlierTerm, !isHeld(leader, at: at), seats.of(group).isEmpty
+        else { return }
+        groups.update(group) { [at, lease] in
+            $0.elections = ElectionSeries(at: at, after: $0.elections, lease: lease)
+        }
+    }
+
     private mutating func updateOnset(of group: GroupID) {
         guard let count = groups[group]?.configuration?.voterCount else { return }
         let isShort = count < votersWanted(in: group)
