@@ -33,6 +33,23 @@ import Testing
         #expect(other.words == "error:badmatch,error,eacces" && other.kind == .other)
     }
 
+    @Test func `a failed start of Mnesia has the reason that Mnesia gave`() throws {
+        let reason = [
+            " ** FATAL ** Failed to merge schema: {aborted,", "   {combine_error,schema,",
+        ]
+        let start = [
+            "BOOT FAILED", "===========", "Exception during startup:", "",
+            "error:{badmatch,{error,{normal,{mnesia_app,start,[normal,[]]}}}}", "",
+        ]
+        #expect(try failure(in: reason + start)?.kind == .outdatedSchema)
+        #expect(try failure(in: reason + start + start)?.kind == .other)
+    }
+
+    @Test func `an error of an earlier start does not explain an interrupted one`() throws {
+        let start = ["Starting RabbitMQ 3.10.8 on Erlang 25.2.3 [jit]"]
+        #expect(try failure(in: Self.damagedFile + start) == nil)
+    }
+
     @Test func `a later start that has worked ends the failure`() throws {
         let start = ["Server startup complete; 0 plugins started."]
         #expect(try failure(in: Self.damagedFile + start) == nil)

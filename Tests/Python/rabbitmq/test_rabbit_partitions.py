@@ -18,6 +18,11 @@ from test_rabbitmq import POLICY, Muster, is_old, until
 REFUSED = 6
 # With this option, only the check of the agent can refuse.
 RECKLESS = "--risk-group=*"
+RECONNECTION = "[erlang:set_cookie(Node, erlang:get_cookie()) || Node <- mnesia:system_info(db_nodes)]"
+# Makes a file of Mnesia look as if its broker had failed in the middle of this broker's join.
+HALF_JOIN = """begin {ok, File} = dets:open_file(other, [{file, "%s"}, {keypos, 2}]), [{schema, schema, Old}] = dets:lookup(File, schema),
+    New = #{ram_copies => [node()], disc_copies => proplists:get_value(disc_copies, Old) -- [node()], version => {{3, 0}, []}},
+    dets:insert(File, {schema, schema, [{Key, maps:get(Key, New, Value)} || {Key, Value} <- Old]}), dets:close(File) end"""
 
 
 class PartitionTests(unittest.TestCase):
@@ -42,7 +47,7 @@ class PartitionTests(unittest.TestCase):
         until("the others go on without it", lambda: self.healthy() == 2)
 
     def repairs_network(self):
-        self.victim.evaluate("[erlang:set_cookie(Node, erlang:get_cookie()) || Node <- mnesia:system_info(db_nodes)]")
+        self.victim.evaluate(RECONNECTION)
         until("the queue has its members", lambda: self.healthy() == 3)
 
     def declares(self, broker, name, **arguments):
@@ -116,8 +121,19 @@ class PartitionTests(unittest.TestCase):
         self.muster.ends(self.victim)
         self.muster.wait("mq", f"node/{self.victim.name}=down")
         self.assert_refused(self.victim, "the classic queue newer would lose its data")
-        answer = self.asks_to_stop(self.victim, "--risk-group", "newer")
+        answer = self.asks_to_stop(self.victim, "--risk-group", "newer", "--risk-group", "metadata store")
         self.assertEqual(answer.returncode, 0, answer.stdout + answer.stderr)
+
+    def test_a_broker_that_is_cut_off_with_its_agent_gets_no_permit(self):
+        self.muster.ends(self.victim)
+        self.cuts()
+        self.declares(self.victim, "newer")
+        self.muster.wait("mq", f"node/{self.victim.name}=down")
+        self.assert_refused(self.victim, "while the agent is away", "--risk-protected")
+        self.victim.evaluate(RECONNECTION)
+        self.names("do not restart its broker")
+        self.muster.beside(self.victim)
+        self.names("queues of its own, such as newer")
 
     def test_the_queues_of_a_broker_that_hangs_and_dies_can_be_saved(self):
         self.cuts()
@@ -129,12 +145,45 @@ class PartitionTests(unittest.TestCase):
         self.assert_refused(self.victim, "the classic queue newer would lose its data")
 
         self.victim.kill()
+        self.saves_newer()
+
+    def test_the_queues_of_a_machine_that_loses_power_during_a_partition_can_be_saved(self):
+        self.cuts()
+        self.declares(self.victim, "newer")
+        self.names("may not know its queues such as newer.")
+        self.muster.ends(self.victim)
+        self.victim.kill()
+        self.names(f"do not simply start {self.victim.name}")
+        self.muster.beside(self.victim)
+        self.saves_newer()
+
+    def saves_newer(self):
+        """Follows the advice for a stopped broker with a queue of its own."""
         self.assertIn("block its connections", self.names("the broker does not run"))
         for broker in (self.first, self.second):
             broker.evaluate(f"erlang:set_cookie('{self.victim.name}', cut_off)")
         self.victim.start()
         self.victim.until_started()
         self.assertEqual(self.victim.messages("newer"), [self.victim.name])
+
+    def test_a_broker_that_has_seen_half_a_join_returns_with_its_messages(self):
+        self.muster.ends(self.victim)
+        self.muster.environment["RABBITMQ_LOG_BASE"] = self.victim.environment()["RABBITMQ_LOG_BASE"]
+        self.muster.beside(self.victim)
+        self.declares(self.victim, "jobs")
+        self.victim.evaluate("mnesia:dump_log()")
+        self.stops(self.victim)
+        schema = self.victim.data / self.victim.name / "schema.DAT"
+        self.first.evaluate(HALF_JOIN % schema)
+        self.victim.start()
+
+        self.names(f"replace its file {schema}")
+        self.victim.kill()
+        schema.write_bytes((self.second.data / self.second.name / "schema.DAT").read_bytes())
+        self.victim.start()
+        self.victim.until_started()
+        self.assertEqual(self.victim.messages("jobs"), [self.victim.name])
+        until("status is well", lambda: self.muster.run("status", check=False).returncode == 0)
 
     def test_two_stream_coordinators_become_one_by_the_advice(self):
         if not is_old(self.first):

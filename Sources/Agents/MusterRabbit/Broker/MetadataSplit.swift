@@ -25,6 +25,10 @@ struct MetadataSplit: Sendable {
     private let unsharedQueues: [Harm]
     /// The queues that this side could have declared alone. An unreached broker may lack each of them.
     private let localQueues: [Harm]
+    /// The brokers of `otherSides` whose agents are away.
+    private let unwatched: [NodeID]
+    /// The queues that this broker had when it last shared its metadata; empty if that is not known.
+    var olderQueues: Set<String> = []
 
     /// How each problem of a broker that has to restart begins.
     fileprivate static let opening = "a partition of the network has cut the broker"
@@ -49,6 +53,7 @@ struct MetadataSplit: Sendable {
         openBrokers = try fields[3].nodes().sorted()
         unsharedQueues = try Self.losses(fields[4])
         localQueues = try Self.losses(fields[5])
+        unwatched = otherSides.keys.filter { roster[$0]?.liveness != .up }
         if otherSides.isEmpty, unreached.isEmpty { return nil }
     }
 
@@ -103,7 +108,7 @@ struct MetadataSplit: Sendable {
 
     /// The next step with which the broker returns to the other side; nil if its own side stays.
     func problem(of broker: NodeID, restart: String) -> NodeProblem? {
-        guard hasToYield else { return warningAboutUnreached }
+        guard hasToYield else { return warningAboutUnreached ?? warningAboutUnwatched }
         let isOpen = openBrokers.contains(broker)
         if unsharedQueues.isEmpty {
             return isOpen
@@ -118,38 +123,42 @@ struct MetadataSplit: Sendable {
         return NodeProblem(
             .alarm,
             "\(Self.opening) \(broker) off from RabbitMQ's cluster, and it has "
-                + "queues of its own, such as \(unsharedNames)",
+                + "queues of its own, such as \(Self.firstNames(unsharedQueues).joined(separator: " "))",
             advice:
                 "the other brokers do not know these queues, and a restart would delete their messages. So keep "
                 + "publishers away from it, \(reopening)let consumers empty these queues, and delete each of them there "
-                + "with `\(broker.rabbitmqctl) delete_queue`. The broker then needs a restart")
+                + "with `\(broker.rabbitmqctl) delete_queue NAME`. The broker then needs a restart"
+        ).preventingStart
     }
 
     private var warningAboutUnreached: NodeProblem? {
-        if unreached.isEmpty || localQueues.isEmpty { return nil }
+        if unreached.isEmpty || ownQueueNames.isEmpty { return nil }
         return NodeProblem(
-            .other,
-            "the broker cannot compare its queues with \(Self.list(unreached)), and a restart may delete those that only it knows",
-            advice: "leave it running until it reaches the other brokers again")
+            .alarm,
+            "the broker is cut off from \(Self.list(unreached)), which may not know its queues such as "
+                + "\(ownQueueNames.joined(separator: " ")). A restart would then delete these queues",
+            advice: "leave it running until it reaches the other brokers again"
+        ).preventingStart
     }
 
-    /// Whether another side has shown that it lacks a queue of this broker.
-    var hasUnsharedQueues: Bool { !unsharedQueues.isEmpty }
-
-    /// The problem of a broker that has ended or hangs since. Its usual advice would delete the unshared queues.
-    func guarding(_ problem: NodeProblem) -> NodeProblem {
-        guard hasUnsharedQueues else { return problem }
+    private var warningAboutUnwatched: NodeProblem? {
+        if unwatched.isEmpty { return nil }
         return NodeProblem(
-            problem.code,
-            "\(problem.text). Since a partition, it has queues that other brokers do not know, such as \(unsharedNames)",
+            .other,
+            "since a partition, \(Self.list(unwatched)) has had other metadata, and its agent is away",
             advice:
-                "its next start deletes these queues if it reaches those brokers. To save their messages, first block "
-                + "its connections to the other brokers. Then restart it, and let consumers empty the queues"
+                "start that agent, and do not restart its broker before, because that can delete queues"
         )
     }
 
-    private var unsharedNames: String {
-        unsharedQueues.flatMap(\.names).sorted().prefix(5).joined(separator: " ")
+    /// The first few queues that another side lacks, or that were declared while a broker was out of reach.
+    var ownQueueNames: [String] {
+        let newer = localQueues.filter { !$0.names.allSatisfy(olderQueues.contains) }
+        return Self.firstNames(unsharedQueues + (unreached.isEmpty ? [] : newer))
+    }
+
+    private static func firstNames(_ queues: [Harm]) -> [String] {
+        Array(Set(queues.flatMap(\.names)).sorted().prefix(5))
     }
 
     /// - Parameter progress: a problem is reported again only if its text changes, so each step needs its own.

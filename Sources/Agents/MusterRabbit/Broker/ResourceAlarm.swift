@@ -16,6 +16,12 @@ struct ResourceAlarm: Hashable, Sendable {
     }
 
     func problem(of broker: NodeID) -> NodeProblem {
+        var problem = description(of: broker)
+        problem.blocksWrites = problem.code == .alarm
+        return problem
+    }
+
+    private func description(of broker: NodeID) -> NodeProblem {
         let effect = "RabbitMQ's \(resource) alarm blocks publishers on all brokers"
         let (measured, limit) = (Self.figure(measuredBytes), Self.figure(limitBytes))
         let control = broker.rabbitmqctl

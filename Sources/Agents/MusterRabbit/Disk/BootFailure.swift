@@ -4,7 +4,7 @@ internal import MusterModel
 package struct BootFailure: Sendable {
     /// The failures that have their own advice.
     package enum Kind: Sendable {
-        case damagedData, portInUse, other
+        case damagedData, outdatedSchema, portInUse, other
     }
 
     /// The innermost part of RabbitMQ's error.
@@ -14,6 +14,11 @@ package struct BootFailure: Sendable {
     /// The errors with which Ra refuses its write-ahead log.
     private static let signsOfDamage = [
         "wal_checksum_validation_failure", "unknown_wal_file_format",
+    ]
+
+    /// Mnesia adds a broker in two steps. A broker that has seen only the first can never merge its schema again.
+    private static let signsOfHalfJoin = [
+        "Incompatible schema storage types", "combine_error,schema",
     ]
 
     /// Each supervisor wraps the error of its child, and a stack may follow.
@@ -30,6 +35,7 @@ package struct BootFailure: Sendable {
 
     package var kind: Kind {
         if Self.signsOfDamage.contains(where: { words.contains($0) }) { return .damagedData }
+        if Self.signsOfHalfJoin.contains(where: { words.contains($0) }) { return .outdatedSchema }
         return words.contains("eaddrinuse") ? .portInUse : .other
     }
 }

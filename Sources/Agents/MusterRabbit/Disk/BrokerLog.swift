@@ -8,6 +8,7 @@ package struct BrokerLog: Sendable {
     /// The crash reports after a failed start take about 30 KB.
     private static let tailBytes = 256 << 10
     private static let linesMax = 40
+    private static let fatal = "** FATAL **"
 
     package init(path: String) { self.path = path }
 
@@ -22,12 +23,26 @@ package struct BrokerLog: Sendable {
         }
         let lines = bytes.split(separator: UInt8(ascii: "\n")).map(Self.message)
         guard let start = lines.lastIndex(of: "BOOT FAILED"),
-            !lines[start...].contains(where: { $0.hasPrefix("Server startup complete") })
+            !lines[start...].contains(where: Self.showsLaterStart)
         else { return nil }
         let paragraph = lines[(start + 1)...].prefix(Self.linesMax)
             .drop { $0.isEmpty || $0.hasPrefix("===") || $0 == "Exception during startup:" }
             .prefix { !$0.isEmpty }
-        return paragraph.isEmpty ? nil : BootFailure(error: paragraph.joined(separator: " "))
+        let error = paragraph.joined(separator: " ")
+        // RabbitMQ only says that Mnesia did not start. Mnesia has given the reason before.
+        if error.contains("mnesia_app"),
+            let reason = lines[..<start].lastIndex(where: {
+                $0.hasPrefix(Self.fatal) || $0 == "BOOT FAILED"
+            }),
+            lines[reason].hasPrefix(Self.fatal)
+        {
+            return BootFailure(error: lines[reason...].prefix(2).joined(separator: " "))
+        }
+        return error.isEmpty ? nil : BootFailure(error: error)
+    }
+
+    private static func showsLaterStart(_ message: String) -> Bool {
+        message.hasPrefix("Starting RabbitMQ ") || message.hasPrefix("Server startup complete")
     }
 
     /// A line without its time, level and process: `2026-01-01 10:00:00 [error] <0.223.0> MESSAGE`.

@@ -26,7 +26,7 @@ package struct RabbitDisk: Sendable {
     /// What the file system and the agent can do without.
     private static let spare: Set = [
         "lost+found", "muster-aside", "muster-start", "muster-node", "muster-journal",
-        "muster-lock",
+        "muster-lock", SplitMemory.fileName,
     ]
 
     /// How the agent recognizes the data of the broker.

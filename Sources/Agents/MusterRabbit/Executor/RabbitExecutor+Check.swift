@@ -1,6 +1,5 @@
 package import MusterAgent
 package import MusterModel
-internal import Synchronization
 
 // RabbitMQ's own check (rule 4.11).
 
@@ -19,11 +18,11 @@ extension RabbitExecutor {
         let roster = (try? await roster()) ?? SortedMap()
         let answer = await askBroker { check throws(ErlangProblem) in
             let split = try await client.split(among: roster, patience: .seconds(5))
-            lastSplit.withLock { $0 = split }
+            splitMemory.remember(split)
             return check.beforeRestart(of: options.node, during: split)
         }
         // A broker that hangs or has ended still has the queues that it had when it last answered.
-        let losses = lastSplit.withLock { $0?.losses ?? [] }
+        let losses = splitMemory.losses
         return answer.result == .unavailable && !losses.isEmpty ? .answered(losses) : answer
     }
 

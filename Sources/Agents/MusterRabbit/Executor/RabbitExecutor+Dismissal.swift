@@ -58,13 +58,11 @@ extension RabbitExecutor {
         guard let node = abandoned,
             let command = try? await client.command(calling: "dismiss(\"\(node)\")")
         else { return [] }
-        let request = CommandText("add", node.text, of: folder.mark.cluster)
-        return [
-            NodeProblem(
-                .other,
-                "RabbitMQ's cluster still counts \(node), which has lost its disk and is no member",
-                advice: "if it is to return, run `\(request)`; otherwise run `\(command)`")
-        ]
+        var problem = NodeProblem(
+            .other, "RabbitMQ's cluster still counts the broker \(node), which has lost its disk",
+            advice: "to take it out instead of adding it, run `\(command)`")
+        problem.awaited = [node]
+        return [problem]
     }
 
     /// A broker without quorum queues may be drained, so it gets no streams either.

@@ -26,8 +26,7 @@ package final class RabbitExecutor: Executor {
     /// Why the last start on this store was refused; nil if the earlier disk had no last copy.
     let refusedStart = Mutex<(store: StoreID, problem: NodeProblem)?>(nil)
     let dismissal = Mutex<FailedDismissal?>(nil)
-    /// How the broker stood to the others when it last answered; nil if they shared their metadata.
-    let lastSplit = Mutex<MetadataSplit?>(nil)
+    let splitMemory: SplitMemory
     let removals = Mutex(RemovalWatch())
     /// The identity for a new disk that was noticed, until the agent uses it.
     let renewed = Mutex<NodeIdentity?>(nil)
@@ -39,6 +38,7 @@ package final class RabbitExecutor: Executor {
         self.options = options
         self.folder = folder
         self.hooks = hooks
+        splitMemory = SplitMemory(folder: folder)
         cookies = CookieCheck(options: options)
         runtime = ErlangRuntime(
             node: options.node.text, port: options.port, security: options.security)
@@ -65,7 +65,14 @@ package final class RabbitExecutor: Executor {
         cookies.reset()
         try checkDisk(sight)
         try await noteData()
-        let roster = try await roster()
+        let roster: SortedMap<NodeID, MemberRecord>
+        do throws(ExecutorProblem) {
+            roster = try await self.roster()
+        } catch {
+            // The same partition may have cut off the broker, whose own queues must still be remembered.
+            _ = await self.split(of: sight, among: SortedMap())
+            throw error
+        }
         let split = await split(of: sight, among: roster)
         var problems = await problems(of: sight, during: split, among: roster)
         problems += await problemsOfFolder()
@@ -118,12 +125,15 @@ package final class RabbitExecutor: Executor {
         do throws(ErlangProblem) {
             let split =
                 maySplit ? try await client.split(among: roster, patience: .seconds(2)) : nil
-            lastSplit.withLock { $0 = split }
-            return split
+            if let split {
+                splitMemory.remember(split)
+            } else {
+                splitMemory.remember(shared: sight.ownQueues)
+            }
         } catch {
             // The check before a restart asks again, and refuses if it gets no answer.
-            return lastSplit.withLock { $0 }
         }
+        return splitMemory.lastSplit
     }
 
     private func problems(
@@ -256,17 +266,15 @@ package final class RabbitExecutor: Executor {
             roster: others ?? SortedMap(),
             start: startWatch.note(isStarting: isStarting, at: Self.now)
         ).problem(failure)
-        let split = lastSplit.withLock { $0 }
         switch failure {
         case .absent:
             try await checkData()
             // The stop has happened, so only what is certain still stands in the way of a permit.
-            let isGuarded = await !isBlank && split?.hasUnsharedQueues == true
-            if !isGuarded { lastSplit.withLock { $0 = nil } }
-            return try await lastKnown(isGuarded ? split?.guarding(problem) ?? problem : problem)
+            if await isBlank || !splitMemory.hasUnsharedQueues { splitMemory.remember(nil) }
+            return try await lastKnown(splitMemory.guarding(problem))
         // A broker that is being reset is noticed when it answers again.
         case .starting: return try await lastKnown(problem)
-        case .silent: throw .blocked(split?.guarding(problem) ?? problem)
+        case .silent: throw .blocked(splitMemory.guarding(problem))
         case .refused, .unusable, .failed: throw .blocked(problem)
         }
     }

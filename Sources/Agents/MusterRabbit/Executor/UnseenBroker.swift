@@ -61,7 +61,10 @@ struct UnseenBroker {
         }
         if start == .failed { return problemOfFailedStart }
         return NodeProblem(
-            .serverDown, text, advice: "start it; if it ends again, its log says why")
+            .serverDown, text,
+            advice:
+                "start it; if it ends again, its log says why, or the output of its service if the settings are wrong"
+        )
     }
 
     /// It stays the same while a service manager repeats the start, so that the finding keeps its beginning.
@@ -73,7 +76,7 @@ struct UnseenBroker {
             + "classic one, Muster reports that and waits for you"
         guard let failure = log.bootFailure else {
             return NodeProblem(
-                .serverDown, text,
+                .serverDown, "\(text) or was interrupted",
                 advice:
                     "look for the cause in the broker's log, correct it, and start it; only if its data is damaged, \(renewal)"
             )
@@ -83,6 +86,14 @@ struct UnseenBroker {
             NodeProblem(
                 .serverDown, "\(text), because its data is damaged (\(failure.words))",
                 advice: renewal)
+        case .outdatedSchema:
+            NodeProblem(
+                .serverDown,
+                "\(text), because Mnesia cannot merge its schema with that of the others. That happens if a broker fails while another one joins",
+                advice:
+                    "stop the broker, and replace its file \(options.disk.brokerFolder)/schema.DAT with a copy of the "
+                    + "schema.DAT of a working broker. Then start it. That file has no queues or messages"
+            )
         case .portInUse:
             NodeProblem(
                 .serverDown, "\(text), because one of its ports is in use (\(failure.words))",
@@ -128,13 +139,16 @@ struct UnseenBroker {
                 .serverDown, "\(why), after more than two minutes",
                 advice: "if the broker's log shows no progress, restart it")
         }
-        return NodeProblem(
+        let awaited = absent.prefix(8).map(\.node)
+        var problem = NodeProblem(
             .serverDown,
-            "\(why), and probably waits for \(absent.prefix(8).map(\.node.text).joined(separator: " "))",
+            "\(why), and probably waits for \(awaited.map(\.text).joined(separator: " "))",
             advice:
                 "leave the brokers that wait running, and start them again if they give up. "
                 + "Do not use `force_boot` while the missing brokers can return, because they may have newer data"
         )
+        problem.awaited = awaited
+        return problem
     }
 
     /// The process can outlast a failed start, and a service manager then sees nothing to start.

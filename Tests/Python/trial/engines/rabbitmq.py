@@ -79,6 +79,7 @@ class RabbitMQ(Engine):
     def install(self, machine: Machine) -> str:
         peers = self.founders if machine in self.founders else []
         machine.write("/etc/muster/.erlang.cookie", PASSWORD, 0o400)
+        machine.write("/etc/rabbitmq/rabbitmq-env.conf", "LOG_BASE=/var/log\n")
         machine.write("/etc/rabbitmq/enabled_plugins", "[rabbitmq_management].\n")
         machine.write("/etc/rabbitmq/rabbitmq.conf", f"loopback_users = none\ncluster_partition_handling = {self.handling}\n"
                       "cluster_formation.internal_lock_retries = 1000\nmanagement.rates_mode = none\n"
@@ -181,6 +182,18 @@ class RabbitMQ(Engine):
         log = self.log(machine)
         return log.rfind(b"BOOT FAILED") > log.rfind(b"Starting RabbitMQ")
 
+    def copy_schema(self, target: Machine) -> bool:
+        """Gives a broker the schema of a working broker that counts it; false if there is none."""
+        for source in self.machines:
+            with contextlib.suppress(Unavailable, OSError):
+                if source is not target and self.node(target) in [each["name"] for each in self.ask(source, "GET", "nodes")]:
+                    schema = (source.disk.folder / self.node(source) / "schema.DAT").read_bytes()
+                    target.shell(f"systemctl stop {self.units}")
+                    (target.disk.folder / self.node(target) / "schema.DAT").write_bytes(schema)
+                    target.shell(f"systemctl start {self.units}")
+                    return True
+        return False
+
     def follow(self, advice: str) -> bool:
         if f"set {RECONCILIATION} = false" in advice:
             for machine in self.machines:
@@ -193,6 +206,8 @@ class RabbitMQ(Engine):
             if f"move the folder {folder} " in advice and b"inconsistent_cluster" in self.log(machine)[-20_000:]:
                 machine.shell(f"systemctl stop {self.units}; mv {folder} $(mktemp -d)")
                 return True
+            if f"replace its file {folder}/schema.DAT" in advice:
+                return self.copy_schema(machine)
             if f"`rabbitmqctl -n {self.node(machine)} resume_listeners`" in advice:
                 machine.shell(f"{program('rabbitmqctl')} -n {self.node(machine)} resume_listeners")
             if lines := re.findall(rf"`rabbitmqctl (-n {self.node(machine)} (?:suspend_listeners|close_all_connections)[^`]*)`", advice):

@@ -1,0 +1,97 @@
+internal import MusterAgent
+internal import MusterModel
+internal import MusterWire
+internal import Synchronization
+
+/// What would a start of the broker delete, as of the last time that it answered?
+///
+/// A broker that hangs or has ended cannot be asked, but it still has the queues that only its side of a
+/// partition knew. The answer has to outlast the agent too, for example if the machine loses power. So the file
+/// `muster-split` keeps it. A broker that never had such queues has no such file.
+final class SplitMemory: Sendable {
+    static let fileName = "muster-split"
+
+    private let folder: NodeFolder
+    private let state: Mutex<(split: MetadataSplit?, note: Note, saved: Note)>
+    /// The queues of the broker when it last shared its metadata.
+    private let sharedQueues = Mutex<[QueueName]>([])
+
+    /// The content of the file.
+    fileprivate struct Note: Hashable, Sendable {
+        /// The disk with the queues; nil if there are none.
+        var disk: StoreID?
+        var losses: [Harm] = []
+        /// Some queues that only its side knows.
+        var unsharedNames: [String] = []
+    }
+
+    init(folder: NodeFolder) {
+        self.folder = folder
+        // Without a readable file, the next answer of the broker tells.
+        let line = try? LocalFile.read(folder.path + "/" + Self.fileName, max: 64 * 1024)
+        let note: Note = line.flatMap { SummedLine.decode($0[...]) } ?? Note()
+        state = Mutex((nil, note, note))
+    }
+
+    /// The last answer that this process has got; nil if the brokers shared their metadata.
+    var lastSplit: MetadataSplit? { state.withLock { $0.split } }
+
+    /// What a start would delete, or may delete.
+    var losses: [Harm] { note.losses }
+
+    /// Whether the broker has queues that only its side knows.
+    var hasUnsharedQueues: Bool { !note.unsharedNames.isEmpty }
+
+    private var note: Note {
+        let note = state.withLock { $0.note }
+        return note.disk == folder.mark.identity.store ? note : Note()
+    }
+
+    /// Notes an observation in which all running brokers share their metadata.
+    func remember(shared queues: [QueueName]) {
+        sharedQueues.withLock { $0 = queues }
+        remember(nil)
+    }
+
+    func remember(_ split: MetadataSplit?) {
+        var split = split
+        // A harm has only the beginning of a long name.
+        split?.olderQueues = Set(
+            sharedQueues.withLock { $0 }.map { $0.group.text.cut(toBytes: 100) })
+        var note = Note(losses: split?.losses ?? [], unsharedNames: split?.ownQueueNames ?? [])
+        if !note.losses.isEmpty { note.disk = folder.mark.identity.store }
+        state.withLock { state in
+            (state.split, state.note) = (split, note)
+            // On a full disk, the next observation tries again.
+            if note != state.saved, (try? save(note)) != nil { state.saved = note }
+        }
+    }
+
+    /// The problem of a broker that has ended or hangs. Its usual advice would delete the unshared queues.
+    func guarding(_ problem: NodeProblem) -> NodeProblem {
+        guard case let names = note.unsharedNames, !names.isEmpty else { return problem }
+        return NodeProblem(
+            problem.code,
+            "\(problem.text). Since a partition, it has queues that other brokers may not know, such as \(names.joined(separator: " "))",
+            advice:
+                "its next start deletes these queues if it reaches those brokers. To save their messages, first block "
+                + "its connections to the other brokers. Then restart it, and let consumers empty the queues"
+        ).preventingStart
+    }
+
+    private func save(_ note: Note) throws(LocalProblem) {
+        let path = folder.path + "/" + Self.fileName
+        let file = try LocalFile.replace(path, with: SummedLine.encode(note))
+        try LocalFile.keepNames(of: file.path)
+    }
+}
+
+extension SplitMemory.Note: WireObject {
+    static var zero: Self { Self() }
+
+    mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field("disk", &disk, "The disk with the queues.")
+        try field("losses", &losses, "What a start would delete, or may delete.")
+        try field("unshared", &unsharedNames, "Some queues that only its side knows.")
+    }
+}
