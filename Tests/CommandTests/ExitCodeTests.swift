@@ -42,8 +42,10 @@ struct ExitCodeTests {
             try scene.sqlite("UPDATE records SET time = time - 60000 WHERE topic = 'snapshots'")
             let run = try await scene.muster("status")
             #expect(run.status == 3 && run.out.contains("no manager has reported"), "\(run.out)")
-            #expect(run.out.contains("none runs, or it cannot write"), "\(run.out)")
-            #expect(try await scene.muster("doctor").out.contains("none runs, or it cannot write"))
+            #expect(run.out.contains("none runs, or it hangs, or it cannot write"), "\(run.out)")
+            #expect(
+                try await scene.muster("doctor").out.contains(
+                    "none runs, or it hangs, or it cannot write"))
         }
     }
 

@@ -47,6 +47,17 @@ import Testing
         #expect(group["workingSpare"] == .number(works ? 1 : 0))
     }
 
+    @Test func `nodes and groups show stopped servers and a lost majority as status does`() throws {
+        var scene = IncidentScene()
+        try scene.play([
+            "\(IncidentScene.threeVoters)", .stopServer(of: "n2"), .stopServer(of: "n3"), "wait 1m",
+        ])
+        let snapshot = ClusterSnapshot(
+            scene.world.state, scene.world.evidence, now: scene.world.now)
+        #expect(try lastNode(in: snapshot)["statusLabel"] == .text("up, server down"))
+        #expect(GroupView.all(snapshot).first?.resultValue?["troubleLabel"] == .text("no majority"))
+    }
+
     @Test func `the first line of why does not call a working server down`() throws {
         let snapshot = try snapshot(after: Self.three + "contact n3\nsilence n3\nwait 1m")
         let findings = NodeFindings(snapshot).about([n3])

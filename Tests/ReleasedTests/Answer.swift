@@ -198,8 +198,9 @@ struct Answer {
         where earlier.contains("/muster-released-"):
             if value.hasPrefix("…/"), earlier.hasSuffix(value.dropFirst()) { return }
             found.append("\(place) is \(value), was \(earlier)")
-        // Sentences about an earlier change, and about what blocks a removal.
-        case (is String, is String) where place.hasSuffix("/joins") || place.hasSuffix("/obstacle"):
+        // Words for people about an earlier change, and about what blocks a removal or the changes of a group.
+        case (is String, is String)
+        where ["/joins", "/obstacle", "/troubleLabel"].contains(where: place.hasSuffix):
             return
         // Release 13 and earlier began some outages when Muster had noticed them, which was too late.
         case (let value as String, let earlier as String)

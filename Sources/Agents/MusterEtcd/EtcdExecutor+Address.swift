@@ -83,7 +83,7 @@ extension EtcdExecutor {
             return wrongAddress(
                 text + "; the list can be corrected only while etcd has a leader",
                 advice:
-                    "give most members their old addresses, or start a new cluster from one member")
+                    Self.adviceWithoutLeader)
         }
         if me.isLearner {
             // Before 3.5.31 and 3.6.12, etcd's list then has a voter that Raft does not count, and
@@ -164,11 +164,15 @@ extension EtcdExecutor {
         var gone: [String] = []
         for peer in listed where await !isListening(peer) { gone.append(peer) }
         if gone.isEmpty { return nil }
+        // All members that have moved say the same, so that they share a finding.
         return wrongAddress(
-            "etcd at \(options.peer) looks for its members at the addresses "
-                + "\(listed.joined(separator: " ")), and nobody is at \(gone.joined(separator: " "))",
-            advice: "give most members their old addresses, or start a new cluster from one member")
+            "etcd has another address than before. It looks for its members at their earlier addresses, "
+                + "and nobody is at \(gone.sorted().joined(separator: " "))",
+            advice: Self.adviceWithoutLeader)
     }
+
+    private static let adviceWithoutLeader =
+        "give it its old address back. If that is impossible for a majority, the cluster needs a forced recovery on only one member"
 
     private func wrongAddress(_ text: String, advice: String) -> NodeProblem {
         NodeProblem(.addressWrong, group: options.group, text, advice: advice)

@@ -239,6 +239,8 @@ package final class EtcdExecutor: Executor {
         try await bindOwn(&view)
         await checkPeer(&view)
         await sayPlace(&view, known: found.places[own.member], by: source)
+        // Usually the leader reports these members, but they may be the reason why there is none.
+        if own.leader == 0 { view.problems += view.problemsOfUnstartedMembers }
         if own.leader == own.member {
             try await lead(&view, isStrict: isStrict)
             if view.report.view?.confirmed == true {
@@ -288,9 +290,8 @@ package final class EtcdExecutor: Executor {
                         "etcd's member \(me.hex) belongs to the disk \(bound.store), but this disk "
                             + "is \(identity.store)",
                         advice:
-                            "keep the data, and put the agent's files back if they still exist; "
-                            + "`muster status` names the request that replaces the member, as soon "
-                            + "as the others can do without it"))
+                            "keep the data. If --data is right, put the agent's files back; if they are lost, the member "
+                            + "has to be replaced as soon as the others can do without it"))
             }
             return
         }

@@ -58,13 +58,15 @@ struct EtcdView: Sendable {
     /// Only etcd's list has its address.
     var problemsOfUnstartedMembers: [NodeProblem] {
         others.filter { $0.name.isEmpty && bindings[$0.id] == nil }.prefix(4).map { member in
-            NodeProblem(
+            var problem = NodeProblem(
                 .other, group: report.group,
                 "\(node(of: member)) was added to etcd with the peer URL \(member.peers.joined(separator: ", ")), "
                     + "but no server has ever started as that member",
                 advice:
                     "if that URL is right, start etcd there with an empty data directory, and then its agent"
             )
+            problem.awaited = [node(of: member)]
+            return problem
         }
     }
 

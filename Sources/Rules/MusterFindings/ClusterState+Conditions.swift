@@ -66,6 +66,15 @@ extension ClusterState {
         }
     }
 
+    /// Whether a change is bringing the node in, and has so far made it only a learner.
+    package func isJoiningWithoutVote(_ node: NodeID) -> Bool {
+        let groups = groups(of: node)
+        return !groups.isEmpty && !groups.contains { isVoter(node, in: $0) }
+            && changes.hasValue {
+                [.join, .replace].contains($0.kind) && $0.joiningNode.node == node
+            }
+    }
+
     /// Whether the removal of the node is pending or in progress.
     func isBeingRemoved(_ node: NodeID) -> Bool {
         nodes[node]?.removal != nil || changes[node]?.kind.isRemoval == true

@@ -64,6 +64,20 @@ struct ExaminedCluster {
         inspection.leader(reaching: node) != nil || inspection.isFollowed(node)
     }
 
+    /// Whether the node's agent reports another disk, while its server goes on as the earlier member. The agent
+    /// then looks at the wrong folder, or has lost only its own files.
+    func hasServerOnEarlierDisk(_ node: NodeID, in group: GroupID) -> Bool {
+        guard let nodeState = state.nodes[node], nodeState.liveness == .up,
+            nodeState.problems.contains(where: { $0.code == .wrongServer }),
+            state.refusalIfWrongData(of: node)?.code == .storeChanged
+        else { return false }
+        guard let report = evidence.groups[group]?.view, report.view.confirmed,
+            healthTime - report.heard.appended <= state.lease,
+            let age = report.view.members.first(where: { $0.member.node == node })?.contactAge
+        else { return false }
+        return age <= state.lease && report.heard.appended - age > nodeState.started
+    }
+
     /// Whether the name stands for another disk of a known node. Such a member has no agent to start.
     func isSecondMember(_ name: NodeID, in group: GroupID) -> Bool {
         state.groups[group]?.member(name).map(SecondMembers(state).contains) ?? false

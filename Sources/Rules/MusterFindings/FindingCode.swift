@@ -17,7 +17,7 @@ package enum FindingCode: String, CaseIterable, Sendable {
         engineAlarm
     case reportContradicted
     // Groups
-    case groupGone, majorityLost, leaderUnknown, voterUnhealthy, copiesMissing
+    case groupGone, majorityLost, leaderUnknown, voterUnhealthy, leaderUnstable, copiesMissing
     // Muster's work
     case removalsSuspended, removalBlocked, changeStuck, nodeAvoided, diskStaysFull
     // Facts that are worth knowing
@@ -50,7 +50,7 @@ package enum FindingCode: String, CaseIterable, Sendable {
             .serverUnobserved, .nodesSilent, .memberDown, .agentSilent, .dataCorrupt, .diskFull,
             .addressWrong, .serverDown, .serverSilent, .networkPartition, .engineAlarm,
             .reportContradicted,
-            .majorityLost, .leaderUnknown, .voterUnhealthy, .copiesMissing:
+            .majorityLost, .leaderUnknown, .voterUnhealthy, .leaderUnstable, .copiesMissing:
             .fault
         case .removalsSuspended, .removalBlocked, .changeStuck, .nodeAvoided, .diskStaysFull:
             .blockedWork

@@ -51,15 +51,21 @@ package struct FindingOutline: Sendable {
     package var mayBeOlder: Bool { cause.since == nil && cause.firstSighting != nil }
 
     private var isAboutSeveralLostDisks: Bool {
-        cause.code == .diskLost && cause.isInferred && nodes.count > 1
+        if case .inferred(.lostData) = cause.condition { nodes.count > 1 } else { false }
+    }
+
+    private var hasKeptItsData: Bool {
+        if case .inferred(.misplacedAgents) = cause.condition { true } else { false }
     }
 
     /// Whether the effect tells something that the other lines of the finding do not.
     package func lists(_ effect: Symptom) -> Bool {
         switch effect.code {
         // An inferred cause sums up the symptoms from which it was inferred.
-        case .memberDown, .networkPartition: !cause.isInferred
-        case .diskLost: !isAboutSeveralLostDisks
+        case .networkPartition: !cause.isInferred
+        // It matters which of the silent nodes may have lost their servers too.
+        case .memberDown: !cause.isInferred || effects.contains { $0.code == .agentSilent }
+        case .diskLost: !isAboutSeveralLostDisks && !hasKeptItsData
         // The agent says the same as the cause, in its own words.
         case .wrongServer: cause.code != .foreignData
         // A node that is away takes no replicas or leaders anyway.
@@ -67,6 +73,7 @@ package struct FindingOutline: Sendable {
         case .fragileGroup: !([cause] + effects).contains { $0.code == .tooFewVoters }
         // A group without a majority is not changed anyway.
         case .removalsSuspended: !isConfirmedOutage
+        case .removalBlocked where effect.refusal?.code == .frozen: cause.code != .nodesSilent
         // Nobody expects a removal because of a mistake in the settings of an agent.
         case .removalBlocked where effect.refusal?.code == .stillInContact:
             ![.wrongServer, .serverUnobserved].contains(cause.code)
@@ -80,9 +87,16 @@ package struct FindingOutline: Sendable {
         if case .node(_, .hasDisplacedMajority) = cause.condition { return nil }
         // The cause has the step for all lost disks.
         if effect.code == .diskLost, isAboutSeveralLostDisks { return nil }
+        if effect.code == .diskLost, hasKeptItsData {
+            return StepChoice(includesHandwork: false, includesGuesses: false, absentNode: nil)
+        }
         // Other nodes with the same restored data are accepted together with the first one.
         if effect.code == .foreignData, !cause.advice.isEmpty { return nil }
         let isOnlyWayToMoreVoters = effect.code == .tooFewVoters && cause.advice.isEmpty
+        // These two causes only show the moment of one election.
+        if effect.code == .leaderUnstable, [.leaderUnknown, .voterUnhealthy].contains(cause.code) {
+            return StepChoice(includesHandwork: true, includesGuesses: true, absentNode: nil)
+        }
         guard effect.severity <= .trouble || isOnlyWayToMoreVoters else { return nil }
 
         // An agent does not know that its node has the wrong data, so its advice may contradict that of the cause.
@@ -101,12 +115,16 @@ package struct FindingOutline: Sendable {
     }
 
     package var risk: Risk {
+        // The separate group accepts writes, and that is the danger.
+        if case .node(_, .hasDisplacedMajority) = cause.condition { return .ofCause }
         switch severity {
         case .loss: return .majorityLost
         case .writesRefused: return .writesRefused
         case .trouble, .planned, .notice: break
         }
-        if takesVoterAway, case let groups = groupsWithoutSpareVoter, !groups.isEmpty {
+        if takesVoterAway, !hasKeptItsData, case let groups = groupsWithoutSpareVoter,
+            !groups.isEmpty
+        {
             return .noSpareVoter(groups)
         }
         return severity < .notice || Self.noticesWithRisk.contains(cause.code) ? .ofCause : .nothing
@@ -115,15 +133,14 @@ package struct FindingOutline: Sendable {
     /// The risks of other codes are those of a problem, which a notice does not have.
     private static let noticesWithRisk: [FindingCode] = [
         .held, .paused, .approvalWaits, .groupGone, .nodeAvoided, .nodeOutside, .tooFewVoters,
-        .fragileGroup, .noServer,
+        .fragileGroup, .leaderUnstable, .noServer,
     ]
 
     /// Whether the only risk of the cause is that groups have one voter less.
     private var takesVoterAway: Bool {
         let codes: [FindingCode] = [
             .held, .diskLost, .memberDown, .serverDown, .serverSilent, .voterUnhealthy,
-            .nodeOutside,
-            .tooFewVoters,
+            .nodeOutside, .tooFewVoters, .changeStuck,
         ]
         return codes.contains(cause.code) || !cause.stoppedServers.isEmpty
     }

@@ -19,7 +19,8 @@ import Testing
     }
 
     @Test mutating func `servers that wait for a stopped one are its effect`() throws {
-        let waiting = NodeProblem(.serverDown, "it is still starting, and probably waits for n3")
+        var waiting = NodeProblem(.serverDown, "it is still starting")
+        waiting.awaited = [NodeID(unchecked: "n3")]
         try scene.play([
             "\(IncidentScene.threeVoters)", .stopServer(of: "n1"), .stopServer(of: "n2"),
             .stopServer(of: "n3"), .report(waiting, on: "n1", "n2"), "wait 40s",
@@ -27,6 +28,65 @@ import Testing
         #expect(scene.problems == ["serverDown n3"], "\(scene.text)")
         #expect(scene.findings[0].severity == .outage)
         #expect(!scene.text.contains("start n1"))
+    }
+
+    @Test mutating func `a warning about a missing server adds its step to that server's finding`()
+        throws
+    {
+        var warning = NodeProblem(.other, "the engine still counts n4", advice: "dismiss it")
+        warning.awaited = [NodeID(unchecked: "n4")]
+        try scene.play([
+            "\(IncidentScene.threeVoters)", .engineGroups(on: "n1", "n2", "n3", missing: ["n4"]),
+            .report(warning, on: "n1"),
+        ])
+        #expect(scene.findings.map(\.codeAndNodes) == ["serverDown n4"], "\(scene.text)")
+        #expect(scene.text.contains("dismiss it"))
+    }
+
+    @Test mutating func `a warning about a member that has left does not blame its reporter`()
+        throws
+    {
+        var warning = NodeProblem(
+            .other, group: group, "n9 has never started", advice: "start it empty")
+        warning.awaited = [NodeID(unchecked: "n9")]
+        try scene.play(["\(IncidentScene.threeVoters)", .report(warning, on: "n1")])
+        #expect(scene.text == "")
+    }
+
+    @Test mutating func `a warning against a start outlasts the agent that gave it`() throws {
+        let warning = NodeProblem(.alarm, "only it knows jobs", advice: "leave it running")
+        try scene.play([
+            "\(IncidentScene.threeVoters)",
+            .engineGroups(on: "n1", "n2", "n3", missing: [], needed: 0),
+            .report(warning.preventingStart, on: "n3"), "silence n3; wait 2m",
+        ])
+        #expect(scene.problems == ["memberDown n3"])
+        let step = try #require(scene.findings[0].lines.first { $0.hasPrefix("to do") })
+        #expect(step.contains("do not simply start n3") && step.contains(warning.text))
+    }
+
+    @Test mutating func `a freeze is told once, and not again for each silent node`() throws {
+        try scene.play(["\(IncidentScene.threeVoters)", "silence n2 n3; contact n2; wait 3m"])
+        let lines = scene.findings.flatMap(\.lines)
+        #expect(lines.count { $0.contains("may be cut off") } == 1, "\(lines)")
+        #expect(lines.contains { $0.contains("member n3 is down") }, "\(lines)")
+    }
+
+    @Test(arguments: [true, false])
+    mutating func `an alarm is an outage if it blocks writes`(blocksWrites: Bool) throws {
+        var alarm = NodeProblem(.alarm, "it lacks memory")
+        alarm.blocksWrites = blocksWrites
+        try scene.play(["\(IncidentScene.threeVoters)", .report(alarm, on: "n2")])
+        #expect(scene.findings.map(\.severity) == [blocksWrites ? .outage : .problem])
+    }
+
+    @Test(arguments: ["wait 70s", "request hold n1; wait 5s"])
+    mutating func `elections after a calm or during a hold are no series`(_ pause: String) throws {
+        try scene.play([
+            "\(IncidentScene.threeVoters); elect n2; wait 10s; elect n3; wait 10s; elect n1; wait 10s",
+            "\(pause); elect n2; wait 5s",
+        ])
+        #expect(!scene.findings.flatMap(\.symptoms).contains { $0.code == .leaderUnstable })
     }
 
     @Test mutating func `a voter whose agent watches the wrong server still works`() throws {

@@ -135,6 +135,12 @@ enum Incident {
             .cluster(
                 fault: ["lag n3 100000; wait 30s"], nodes: ["n3"], says: "check the server of n3",
                 remedy: ["lag n3 0"])
+        case .leaderUnstable:
+            .cluster(
+                fault: [
+                    "elect n2; wait 20s; elect n3; wait 20s; elect n1; wait 20s; elect n2; wait 5s"
+                ],
+                says: "raise the engine's election timeout", remedy: ["wait 1s"])
         case .copiesMissing:
             .cluster(
                 fault: [.stream(on: "n1", "n2", "n3", wanted: 5)], says: "lower the wanted number",

@@ -116,12 +116,13 @@ struct IncidentStep: ExpressibleByStringInterpolation {
     }
 
     /// The nodes report two groups of the engine itself, in which only they work.
-    static func engineGroups(on nodes: String..., missing: [String]) -> Self {
+    static func engineGroups(on nodes: String..., missing: [String], needed: UInt32? = nil) -> Self
+    {
         var inventory = Inventory()
         inventory.protected = ["metadata store", "stream coordinator"].map { name in
             var group = ProtectedGroups(
                 name, copies: nodes.map { NodeID(unchecked: $0) },
-                behind: missing.map { NodeID(unchecked: $0) })
+                behind: missing.map { NodeID(unchecked: $0) }, needed: needed)
             group.belongsToEngine = true
             return group
         }

@@ -109,6 +109,15 @@ class BlameTests(BlameCase):
 
         wait_for("its agent reports it again", is_reported)
 
+    def test_agents_with_a_wrong_data_directory_are_no_outage(self):
+        followers = [each for each in self.etcd.servers if each is not self.leader]
+        for server in followers:
+            self.muster.kill_agent(server.name)
+            self.muster.alone(server.name, "--etcd", server.client, "--etcd-peer", server.peer)
+        status = wait_for("status doubts --data", lambda: "works, but Muster cannot change it" in (text := self.output("status")) and text)
+        self.assertIn("leave the server running", status)
+        self.assertNotIn("--force-new-cluster", status)
+
     def test_a_server_at_another_client_port_is_not_called_stopped(self):
         self.etcd.kill(self.follower)
         self.follower.client = f"http://127.0.0.1:{free_ports(1)[0]}"

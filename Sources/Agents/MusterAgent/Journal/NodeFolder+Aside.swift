@@ -92,7 +92,9 @@ extension NodeFolder {
             .other,
             "its old data is kept as a precaution, because Muster has not proved that the other members have all its writes. "
                 + "They usually do, unless somebody has forced a recovery",
-            advice: "if no client misses a write, delete the folder \(folder)")
+            advice:
+                "once you have checked that your applications find their newest data, delete the folder \(folder)"
+        )
     }
 
     private static func problem(_ strangers: [String]) -> NodeProblem {

@@ -76,6 +76,7 @@ struct ClusterWords {
             Wording(
                 "the network is partitioned: \(Self.words(links)), although the servers run",
                 ["check the routes, the firewalls and the host names between these machines"])
+        case .misplacedAgents: misplacedAgents
         case .lostData where nodes.count > 1:
             Wording(
                 "\(nodes.spaced) have started without the data that they had",
@@ -91,6 +92,16 @@ struct ClusterWords {
                         : "if its earlier disk still exists, stop its server and its agent, mount the disk, and start both"
                 ] + context.requests)
         }
+    }
+
+    private var misplacedAgents: Wording {
+        var wording = Wording(
+            "on \(nodes.spaced), the agent has started with another data directory or without its own files, but the server still works as the earlier member",
+            [
+                "leave the server running, and restart the agent with the --data that it had before"
+            ])
+        wording.risk = FindingCode.agentSilent.guide.risk
+        return wording
     }
 
     private static func words(_ links: [InferredCause.Link]) -> String {

@@ -251,6 +251,15 @@ extension FindingCode {
                 action:
                     "Check that its server runs, and read its output. A slow disk or network is a "
                     + "common cause.")
+        case .leaderUnstable:
+            FindingGuide(
+                meaning:
+                    "A group has had four or more elections, each less than six leases after the one before. "
+                    + "Elections during a hold of the leader or a change of the group do not count.",
+                risk: "writes pause or time out during each election",
+                action:
+                    "Look for a slow disk, a high load or lost packets on its voters. If these are "
+                    + "normal, raise the engine's election timeout.")
         case .copiesMissing:
             FindingGuide(
                 meaning:
@@ -307,7 +316,7 @@ extension FindingCode {
                 meaning:
                     "A group works, but its size or its zones let it survive fewer failures than "
                     + "it could.",
-                risk: "few failures can stop it",
+                risk: "it survives fewer failures than it could",
                 action: "Use three or five voters, in at least three zones.")
         case .weakerProof:
             FindingGuide(

@@ -59,7 +59,7 @@ package struct FindingView: ResultObject {
             outline.isConfirmedOutage
                 ? "reports of the servers show that this is a real outage, and not only a silence of the agents"
                 : nil,
-            outline.mayBeOlder ? "the problem may be older than the line `since` says" : nil,
+            outline.mayBeOlder ? "the problem may have begun before Muster first saw it" : nil,
         ]
         .compactMap(\.self)
         return parts.isEmpty ? nil : parts.joined(separator: "; ")
@@ -93,7 +93,7 @@ package struct FindingView: ResultObject {
         switch outline.risk {
         case .majorityLost: FindingCode.majorityLost.guide.risk
         case .writesRefused:
-            "clients cannot write until the engine has space again and its alarm has ended"
+            "clients cannot write until the alarm of the engine has ended"
         case .noSpareVoter(let groups):
             "\(Messages.names(groups)) still \(groups.count == 1 ? "accepts" : "accept") writes, but would not survive one more failure"
         case .ofCause: finding.cause.wording.risk ?? cause.code.guide.risk

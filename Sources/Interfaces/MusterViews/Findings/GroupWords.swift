@@ -44,6 +44,10 @@ struct GroupWords {
                         CommandText(.adopt(node: recovered.first), of: context.named))
                 ])
         case .healthUnknown(let missingView, let silent): unknownHealth(missingView, silent)
+        case .worksWithUncountedVoters:
+            Wording(
+                "works, but Muster cannot change it, because it does not count on \(context.symptom.nodes.spaced)"
+            )
         case .membersUnknown:
             Wording(
                 "the members of group \(group) are not known yet",
@@ -55,6 +59,15 @@ struct GroupWords {
                 "cannot be changed: \(refusal.sentence)",
                 [.guess("check the servers of its voters, and the network between them")])
         case .newLeader(let refusal): Wording("cannot be changed yet: \(refusal.sentence)")
+        case .repeatedElections(let series):
+            Wording(
+                "keeps electing leaders: \(series.count) elections in a row, the last one at \(Messages.moment(series.last))",
+                [
+                    "look for a slow disk, a high load or lost packets on \((context.state.groups[group]?.voters ?? []).spaced); "
+                        + "the output of the servers shows which of them calls the elections",
+                    "if the disks or the network are always that slow, raise the engine's election timeout on all voters. "
+                        + "If one voter keeps disturbing the others, switch on pre-voting, such as etcd's --pre-vote",
+                ].map(Remedy.guess))
         case .disputed(let refusal):
             Wording("cannot be changed: \(refusal.sentence)", [.newElection])
         case .unhealthyVoters(let health, let withoutAgent, let mustNotStop):
@@ -125,13 +138,15 @@ struct GroupWords {
     /// Why each node of the symptom does not take part; nil if no report shows that.
     private var troubles: String? {
         guard let evidence = context.snapshot.evidence else { return nil }
+        let leader =
+            context.symptom.code == .majorityLost ? "the last leader got" : "the leader gets"
         let sentences = context.symptom.nodes.compactMap { node -> String? in
             switch VoterTrouble(of: node, in: group, context.state, evidence) {
             case .serverStopped: "the agent of \(node) reports that its server is stopped"
             case .outOfContact where context.state.nodes[node] == nil:
-                "the leader gets no answer from \(node), and no agent has reported for it. "
+                "\(leader) no answer from \(node), and no agent has reported for it. "
                     + "If it was just added, check its address in the engine's own list of members"
-            case .outOfContact: "the leader gets no answer from \(node)"
+            case .outOfContact: "\(leader) no answer from \(node)"
             case .behind(let entries):
                 "\(node) answers its leader, but lags behind"
                     + (entries.map { " by \($0) log entries" } ?? "")
@@ -161,9 +176,10 @@ struct GroupWords {
     }
 
     private func recovery(from source: NodeID?) -> Remedy {
-        Remedy(
-            "if disks are lost, take a backup, force \(source?.text ?? "one member") to go on alone with the tools of the engine "
-                + "(such as etcd's --force-new-cluster), and then let Muster accept the recovered group with",
+        let example = group.text == "etcd" ? " (--force-new-cluster)" : ""
+        return Remedy(
+            "if disks are lost, take a backup, force \(source?.text ?? "one member") to go on alone with the tools of the engine"
+                + "\(example), and then let Muster accept the recovered group with",
             CommandText(.adopt(node: nil), of: context.named)
         ).asLastResort
     }
@@ -172,6 +188,8 @@ struct GroupWords {
         var (ways, stopped, reported) = ([Remedy](), [NodeID](), [NodeProblem]())
         for voter in voters {
             switch voter {
+            case .stopped(let node) where context.state.nodes[node] == nil:
+                ways.append(.guess("if \(node) has a server, start it"))
             case .stopped(let node): stopped.append(node)
             case .onOtherDisk(let node):
                 ways.append(

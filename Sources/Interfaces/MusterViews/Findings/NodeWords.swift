@@ -18,7 +18,9 @@ struct NodeWords {
 
     func wording(_ condition: NodeCondition) -> Wording {
         switch condition {
-        case .down(let liveness, let outlook, let standby): down(liveness, outlook, standby)
+        case .down(let liveness, let outlook, let standby, let startRisk):
+            DownMemberWords(context: context, node: node, outlook: outlook, startRisk: startRisk)
+                .wording(liveness, standby: standby)
         case .agentSilent(let leader, let isBlocked): silentAgent(leader, isBlocked: isBlocked)
         case .neverHeard where requests.isEmpty:
             Wording("member \(node) has never sent a heartbeat", [.guess("start its agent")])
@@ -121,26 +123,6 @@ struct NodeWords {
         }
     }
 
-    private func down(
-        _ liveness: NodeState.Liveness, _ outlook: NodeCondition.Outlook, _ standby: [Advice]
-    ) -> Wording {
-        var wording = Wording(
-            "member \(node) is \(liveness.rawValue): its agent is silent, and no leader reports contact "
-                + "with its server" + Self.words(outlook),
-            unlessPlanned(
-                .guess(
-                    "check the machine, the disk and the network of \(node), start or restart its agent, and start its server if that is stopped"
-                )), detail: detailOfDownMember(outlook))
-        wording.steps += Remedy.requests(standby, in: context.named).map {
-            $0.unlessReturning(node)
-        }
-        if context.state.groups(of: node).isEmpty {
-            wording.risk =
-                "it is in no group that Muster changes, but other data on it is unavailable"
-        }
-        return wording
-    }
-
     /// - Parameter leader: a leader that reaches the node's server; nil if that server leads.
     private func silentAgent(_ leader: NodeID?, isBlocked: Bool) -> Wording {
         let proof =
@@ -149,7 +131,7 @@ struct NodeWords {
             isBlocked
                 ? "the server of \(node) works: \(proof). Its agent sends no heartbeats while it cannot observe that server"
                 : "the agent of \(node) is silent, but its server works: \(proof)",
-            unlessPlanned(
+            context.unlessPlanned(
                 .guess("start or restart its agent, and check that the agent reaches Muster's log")),
             detail:
                 "the agent is Muster's process beside the server, and the log is Muster's own database. "
@@ -171,39 +153,6 @@ struct NodeWords {
             detail:
                 "\(owner) may stop \(node) at any moment. So Muster does not count on it, even while its server runs, and may refuse other stops and changes"
         )
-    }
-
-    private func detailOfDownMember(_ outlook: NodeCondition.Outlook) -> String {
-        let cause =
-            "neither the server nor Muster's agent beside it is heard, so the machine is probably off, cut off, or has a failed disk"
-        guard let change = context.state.changes[node],
-            change.kind.isRemoval || change.kind == .replace
-        else {
-            return
-                "\(cause). If it returns with its disk before it is removed, it stays a member. "
-                + prospect(outlook)
-        }
-        let returning =
-            context.state.isPlaced && change.reason == .silence
-            ? "it then keeps the replicas that have not moved yet"
-            : "if its removal completes nevertheless, Muster stops its server"
-        return
-            "\(cause). Muster has begun to remove \(node). It is safe to start it with its disk: \(returning)"
-    }
-
-    private func prospect(_ outlook: NodeCondition.Outlook) -> String {
-        let dryRun = CommandText("remove", node.text, options: ["--dry-run"], of: context.named)
-        let hold = CommandText("hold", node.text, options: ["--for", "1h"], of: context.named)
-        return switch outlook {
-        case .removal:
-            "The other members can do without it. If you need more time for a repair, `\(hold)` delays the removal"
-        case .replacement:
-            "Its groups cannot do without it now, so Muster removes it only when another node can take its place. `\(dryRun)` shows the reason"
-        case .noSuccessor:
-            "Its groups cannot do without it now, and another node takes its place only if you ask for that. `\(dryRun)` shows the reason"
-        case .removalCancelled, .onlyByRequest, .open:
-            "If it is gone for good, `\(dryRun)` shows what is possible now"
-        }
     }
 
     /// The disk of a clone has the same id as the original, so only its machine tells the two apart.
@@ -247,24 +196,6 @@ struct NodeWords {
         )
     }
 
-    private func unlessPlanned(_ step: Remedy) -> [Remedy] {
-        symptom.severity == .planned ? [] : [step]
-    }
-
-    /// What Muster will do with a node that stays down, as the end of a sentence.
-    static func words(_ outlook: NodeCondition.Outlook) -> String {
-        switch outlook {
-        case .noSuccessor: "; Muster will not replace it by itself"
-        case .replacement(let due):
-            "; unless it returns, Muster looks for a node to replace it from \(Messages.moment(due)) on"
-        case .removal(let due):
-            "; unless it returns, Muster tries to remove it at \(Messages.moment(due))"
-        case .removalCancelled: "; it remains a member, because its removal was cancelled"
-        case .onlyByRequest: "; Muster does not remove it without a request"
-        case .open: ""
-        }
-    }
-
     private func wording(_ problem: NodeProblem) -> Wording {
         let reporters = symptom.nodes.filter { context.state.nodes[$0] != nil }
         var steps: [Remedy] = []
@@ -276,8 +207,10 @@ struct NodeWords {
             let place = "for \(reporters.count > 1 ? "each of " : "")\(reporters.spaced)"
             steps.append(isForEach && !reporters.isEmpty ? step.prefixed(by: place) : step)
         }
+        let mayStart =
+            problem.addressChange == nil && context.state.nodes[node]?.strays.isEmpty != false
         steps +=
-            problem.addressChange == nil
+            mayStart
             ? requests.map {
                 $0.prefixed(by: "only if the server cannot start again with its data")
             }
@@ -288,6 +221,11 @@ struct NodeWords {
         if problem.code == .certificateInvalid {
             wording.risk =
                 "nobody who checks this certificate can connect. That is Muster's agent, and may also be your clients and the other servers"
+        }
+        if problem.code == .serverDown, symptom.nodes.allSatisfy(context.state.isJoiningWithoutVote)
+        {
+            wording.risk =
+                "it is a learner without a vote, so no majority depends on it, but it cannot finish joining"
         }
         if !symptom.stoppedServers.isEmpty {
             wording.detail = "the other members have no contact with this server either"
@@ -338,17 +276,17 @@ struct NodeWords {
     }
 
     private func displacement(of voters: String, by stray: Stray) -> Wording {
-        Wording(
-            "somebody has forced a recovery on \(node), which now goes on alone, although \(voters) are a majority of \(stray.group) and still have their disks",
+        let isStopped = context.state.isServerDown(on: node)
+        let stop = isStopped ? "keep its server stopped, and" : "stop its server, and only then"
+        return Wording(
+            "somebody has forced a recovery on \(node), which \(isStopped ? "is stopped now" : "now goes on alone"), although \(voters) are a majority of \(stray.group) and still have their disks",
             [
-                "if that was a mistake, take a backup from \(node) in case clients have written there, stop its server, and only then start the servers of \(voters)",
+                "if that was a mistake, take a backup from \(node) in case clients have written there, \(stop) start the servers of \(voters)",
                 "when they work again, move the data of \(node) away as `\(CommandText("status", of: context.named))` then describes, so that it can join them",
             ]
-                + requests.map {
-                    $0.prefixed(by: "only if you give up the writes that \(node) lacks")
-                },
+                + requests.map { $0.remarking("that gives up the writes that \(node) lacks") },
             detail:
-                "\(node) accepts writes that the others do not get. While it runs, it tells the servers of \(voters) that they were removed, which can end them "
+                "while \(node) runs, it accepts writes that the others do not get. It also tells the servers of \(voters) that they were removed, which can end them "
                 + "but leaves their data intact. They may have acknowledged writes that \(node) lacks, so Muster waits for your decision"
         )
     }

@@ -55,8 +55,15 @@ struct ProtectedGroupWords {
                     : nil)
         case .unavailable(let node, let groups):
             Wording("clients cannot use \(subject(groups)) while the server of \(node) is down")
-        case .leaveWithNode(let node, let groups): Wording("\(node): \(Messages.leaving(groups))")
+        case .leaveWithNode(let node, let groups):
+            Wording("\(node): \(Messages.leaving(groups))" + onlyCopies(on: node, among: groups))
         }
+    }
+
+    /// The end of a sentence; empty if all groups have other copies.
+    private func onlyCopies(on node: NodeID, among groups: [ProtectedGroups]) -> String {
+        let single = groups.filter { $0.copies + $0.behind == [node] }
+        return single.isEmpty ? "" : ". It has the only copy of \(single.named)"
     }
 
     /// The step that keeps the data stands before the request that gives it up.

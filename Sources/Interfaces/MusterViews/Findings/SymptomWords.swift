@@ -29,6 +29,9 @@ struct SymptomWords {
             })
     }
 
+    /// Nobody has to repair an outage that was announced.
+    func unlessPlanned(_ step: Remedy) -> [Remedy] { symptom.severity == .planned ? [] : [step] }
+
     var wording: Wording {
         var wording =
             switch symptom.condition {

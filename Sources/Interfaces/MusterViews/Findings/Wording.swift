@@ -98,6 +98,12 @@ struct Remedy: Sendable, ExpressibleByStringInterpolation {
         return remedy
     }
 
+    func remarking(_ remark: String) -> Remedy {
+        var remedy = self
+        remedy.remark = remark
+        return remedy
+    }
+
     /// The same request as the alternative to a node's return. Other steps stay as they are.
     func unlessReturning(_ node: NodeID) -> Remedy {
         command == nil || circumstance != nil ? self : prefixed(by: "if \(node) does not return")

@@ -100,7 +100,7 @@ package enum Messages {
         case .policy where change.kind == .join: "the policy lets it join"
         case .policy where change.newcomer?.node == change.node: "its data was lost"
         case .policy where change.kind == .remove:
-            "its disk does not belong to the cluster any more"
+            "its data is that of a removed member"
         case .policy: "a rule of Muster decided it"
         case .silence: "\(change.node) stayed silent"
         case .leave: "\(change.node) asked to be removed"

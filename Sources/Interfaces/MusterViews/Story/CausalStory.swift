@@ -27,14 +27,15 @@ package struct CausalStory {
         case group(GroupID)
 
         /// Whether the cause or an effect of the finding lies on the subject, or holds up its change.
-        /// A lost majority and too few voters concern all members.
+        /// A lost majority, too few voters and repeated elections concern all members.
         package func isConcerned(by finding: FindingView, in state: ClusterState) -> Bool {
             finding.symptoms.contains { symptom in
                 switch self {
                 case .node(let node):
                     symptom.nodes.contains(node)
                         || symptom.workItems.contains { Self.node(of: $0) == node }
-                        || (symptom.severity == .loss || symptom.code == .tooFewVoters)
+                        || (symptom.severity == .loss
+                            || [.tooFewVoters, .leaderUnstable].contains(symptom.code))
                             && symptom.groups.contains { state.groups[$0]?.has(node) == true }
                 case .group(let group):
                     symptom.groups.contains(group) || symptom.reportedProblem?.group == group

@@ -60,6 +60,10 @@ struct Narrator {
         case .configurationObserved(let group, _, let members, _):
             return observed(members, in: group)
         case .driftDetected(let group, let appeared, let vanished, let changed):
+            // An engine may take a lost disk out of all groups at once, when Muster asks for the first of them.
+            let vanished = vanished.filter {
+                scope.moves[group]?.newNode != $0
+            }
             return [.sequel] + drift(appeared, "was added to", group)
                 + drift(vanished, "was removed from", group)
                 + drift(changed, "was changed in", group)

@@ -147,9 +147,12 @@ struct NodeNarrator {
             !$0.unreached.isEmpty && lasting.contains($0)
         }
         if let worst = problems.present.first(where: \.code.isTrouble) ?? brokenLink {
+            // A full disk ranks below the stop that it causes.
+            let fullDisk = problems.first { $0.code == .diskFull && $0 != worst }
+            let texts = [worst, fullDisk].compactMap { $0?.text }
             return [
                 .trouble, .opens(.problem(node)),
-                .says("the agent of \(node) reported: \(worst.text)"),
+                .says("the agent of \(node) reported: \(texts.joined(separator: "; "))"),
             ]
         }
         guard context.open.contains(.problem(node)) else { return [] }

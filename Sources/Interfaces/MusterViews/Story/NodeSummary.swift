@@ -47,7 +47,7 @@ package struct NodeSummary {
         let problems = view.record.problems.present.filter(\.code.isTrouble).prefix(1).map {
             "its agent \(view.record.liveness == .up ? "reports" : "last reported"): \($0.text)"
         }
-        let prospect = outlook.map(NodeWords.words) ?? ""
+        let prospect = outlook.map(DownMemberWords.words) ?? ""
         let work = change ?? (prospect.isEmpty ? outage ?? removal : nil)
         let causes = [work, refusal, hold, drain].compactMap { $0 }
         return (["\(name) is \(roles), and \(liveness)\(prospect)"] + causes + problems).joined(
@@ -57,7 +57,7 @@ package struct NodeSummary {
     /// What the finding says that Muster will do with the node; nil unless it is down and waits for that.
     private var outlook: NodeCondition.Outlook? {
         guard change == nil, view.removal?.blocked == nil,
-            case .node(name, .down(_, let outlook, _))? = finding?.cause.condition
+            case .node(name, .down(_, let outlook, _, _))? = finding?.cause.condition
         else { return nil }
         return outlook
     }

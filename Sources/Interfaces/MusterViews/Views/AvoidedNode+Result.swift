@@ -12,7 +12,8 @@ extension AvoidedNode: ResultObject {
         let what = kind == .replicas ? "get a replica" : "take over as a leader"
         let next =
             isOnTrial
-            ? "it is on trial" : "Muster tries again after \(Messages.moment(distrust.until))"
+            ? "Muster is trying the node again, so nothing has to be done"
+            : "Muster tries again after \(Messages.moment(distrust.until))"
         let purpose = kind == .leaderships ? "Muster wanted to spread the leaders evenly, but " : ""
         return "\(purpose)\(Messages.failures(of: node, distrust, to: what)); \(next)"
     }

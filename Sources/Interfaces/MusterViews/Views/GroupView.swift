@@ -43,11 +43,17 @@ package struct GroupView: ResultObject {
     /// Without a leader's report, no voter counts as healthy. That does not mean that the group has failed.
     private var isUnknown: Bool { known?.condition == .unknown }
 
-    /// A leader whose agent is away sends no report, but the group has not lost that leader.
+    /// A missing report does not show that the leader is gone: its agent may be away.
     private var troubleLabel: String? {
-        guard let health, let code = health.refusalIfReportIsUnusable?.code else { return nil }
-        return code == .noLeader && health.condition == .works
-            ? "no report from its leader" : code.rawValue
+        if health?.condition == .lost { return "no majority" }
+        guard let code = health?.refusalIfReportIsUnusable?.code else { return nil }
+        return code == .noLeader ? "no report from its leader" : code.rawValue
+    }
+
+    /// Without a leader no voter counts as healthy, so the number would overstate what is missing.
+    private var spareLabel: Int? {
+        guard !isUnknown, let working, !working.healthy.isEmpty else { return nil }
+        return working.toleratedFailures
     }
 
     package static let form = ResultForm<GroupView>([
@@ -97,7 +103,7 @@ package struct GroupView: ResultObject {
         .init(
             "spareLabel", "the same for people; absent: no leader reports", title: "spare",
             tones: ["0": .warning]
-        ) { $0.isUnknown ? nil : $0.working?.toleratedFailures },
+        ) { $0.spareLabel },
         .init("oneMoreFailure", "the effect of one more failure", .wide) {
             $0.isUnknown
                 ? "has an unknown effect, because no leader reports"

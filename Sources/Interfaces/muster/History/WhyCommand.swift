@@ -185,7 +185,7 @@ private struct WhyPage: ResultObject {
         }
         if episode.hasEnded(before: findings) {
             lines += [
-                "", "the problem below was first seen after these decisions",
+                "", "Muster has made no decision about the present problem:",
             ]
         }
         return lines + findings.flatMap { [""] + $0.lines }

@@ -152,9 +152,9 @@ struct LogChecks {
         return Finding(
             aspect: .managers, weight: .problem,
             cause: known
-                + ", so no decisions are made: either none runs, or it cannot write to the log",
+                + ", so no decisions are made: none runs, or it hangs, or it cannot write to the log",
             steps: [
-                "start one with `muster manager`, or read the output of the one that runs",
+                "start one with `muster manager`, or read the output of the one that runs, and restart it",
                 "`muster doctor --write` tests whether the log, which is Muster's own database, accepts writes",
             ], since: last)
     }

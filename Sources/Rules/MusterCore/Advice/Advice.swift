@@ -57,7 +57,7 @@ extension ClusterState {
         let purpose =
             isEmpty
             ? "replace the lost disk of \(node.text)"
-            : "clear the disk of \(node.text) and let it join again with the data of the others"
+            : "set the data of \(node.text) aside and let it join again with the data of the others"
         return Advice(.replace(node: node, with: node), to: purpose)
     }
 }

@@ -14,10 +14,13 @@ package enum GroupCondition: Sendable {
     case mayHaveLostWrites(recovered: [NodeID])
     /// - Parameter silent: the voters whose agents have to be started.
     case healthUnknown(MissingView, silent: [NodeID])
+    /// The group works, but its majority needs voters whose agents report other disks.
+    case worksWithUncountedVoters
     case membersUnknown
     case noKnownLeader
     case unchangeable(Refusal)
     case newLeader(Refusal)
+    case repeatedElections(ElectionSeries)
     case disputed(Refusal)
     /// - Parameters:
     ///   - withoutAgent: an unhealthy voter that has no agent, if a request to remove it
@@ -75,7 +78,7 @@ struct GroupSymptoms {
                 symptomOfDeletion(of: id, group),
                 group.leader == nil ? symptom(.leaderUnknown, id, .noKnownLeader) : nil,
                 symptomOfVoterCount(of: id, group), symptomOfVoterHealth(of: id, group),
-                symptomOfCriticalZone(of: id, group),
+                symptomOfElections(in: id, group), symptomOfCriticalZone(of: id, group),
                 symptomOfMissingEvidence(of: id),
             ]
         }
@@ -127,7 +130,11 @@ struct GroupSymptoms {
             return symptom(.leaderUnknown, id, .unchangeable(refusal), nodes: refusal.nodes)
                 .blocking([], by: refusal)
         }
+        lazy var misplaced = health.voters.filter { examined.hasServerOnEarlierDisk($0, in: id) }
         return switch health.condition {
+        // A majority has just confirmed the leader, so the group is lost only to Muster's proofs.
+        case .lost where !misplaced.isEmpty:
+            symptom(.leaderUnknown, id, .worksWithUncountedVoters, nodes: misplaced)
         case .lost:
             Symptom(
                 lossOf: id, health, in: state, lastConfirmed: examined.evidence.groups[id]?.until)
@@ -188,6 +195,12 @@ struct GroupSymptoms {
     private func symptomOfVoterHealth(of id: GroupID, _ group: GroupState) -> Symptom? {
         guard state.policy != nil, let health = examined.health[id]?.countingParticipatingVoters
         else {
+            return nil
+        }
+        // The series of elections says more than its newest leader.
+        if health.refusalIfReportIsUnusable?.code == .newTerm,
+            symptomOfElections(in: id, group) != nil
+        {
             return nil
         }
         if let refusal = health.refusalIfReportIsUnusable,
@@ -268,6 +281,7 @@ struct GroupSymptoms {
             // The notice counts the failures that a healthy group survives.
             let healthy = examined.health[id]?.countingParticipatingVoters?.healthy.count ?? count
             return Proof.evenSize(count) == nil || healthy < count
+                || examined.health[id]?.condition == .lost
                 ? nil : symptom(.fragileGroup, id, .evenSize(count), .notice)
         }
         let replacement = state.changes.values.first { $0.kind == .replace }
@@ -280,6 +294,15 @@ struct GroupSymptoms {
             obstacle: state.isPlaced && newVoter == nil
                 ? examined.verdicts[.replicas(id)].wait : nil)
         return symptom(.tooFewVoters, id, condition, .notice)
+    }
+
+    /// It is only a notice, because the group works between the elections.
+    private func symptomOfElections(in id: GroupID, _ group: GroupState) -> Symptom? {
+        guard let series = group.elections, series.isLong,
+            series.goesOn(at: examined.now, lease: state.lease)
+        else { return nil }
+        return symptom(
+            .leaderUnstable, id, .repeatedElections(series), .notice, since: series.since)
     }
 
     private func symptomOfCriticalZone(of id: GroupID, _ group: GroupState) -> Symptom? {
@@ -353,8 +376,10 @@ struct GroupSymptoms {
         case .mayHaveLostWrites: "lost writes \(nodes)"
         case .healthUnknown(.noLeader, _): "no view \(nodes)"
         case .healthUnknown(let missingView, let silent): "unknown \(missingView) \(silent)"
+        case .worksWithUncountedVoters: "uncounted \(nodes)"
         case .membersUnknown: "no members"
         case .noKnownLeader: "no leader"
+        case .repeatedElections: "elections"
         case .unchangeable(let refusal), .newLeader(let refusal), .disputed(let refusal):
             refusal.code.rawValue
         case .unhealthyVoters(let health, _, let mustNotStop):

@@ -11,6 +11,8 @@ package enum InferredCause: Sendable {
     /// A member has started without the data that it had. `isBeingRepaired` says whether a change
     /// or move is working on one of its seats.
     case lostData(isBeingRepaired: Bool)
+    /// Only the agents have started without the data. Their servers still work with it.
+    case misplacedAgents
 
     /// Two nodes, in the order of their names.
     package struct Link: Equatable, Sendable {
@@ -25,7 +27,8 @@ struct InferredCauses {
     private var state: ClusterState { examined.state }
 
     var all: [Symptom] {
-        [symptomOfManySilentMembers, symptomOfPartition].compactMap(\.self) + symptomsOfLostData
+        [symptomOfManySilentMembers, symptomOfPartition, symptomOfMisplacedAgents].compactMap(
+            \.self) + symptomsOfLostData
     }
 
     /// The symptom if at least half of the members, and at least two, are silent without being
@@ -85,6 +88,17 @@ struct InferredCauses {
             .networkPartition, .inferred(.partition(links: links)),
             examined.severity(ofOutageOf: nodes),
             nodes: nodes, since: (reports.map(\.since) + lossesOfContact).compactMap(\.self).min())
+    }
+
+    private var symptomOfMisplacedAgents: Symptom? {
+        let nodes = state.nodes.filter { node, nodeState in
+            !nodeState.problems.isEmpty
+                && state.groups(of: node).contains { examined.hasServerOnEarlierDisk(node, in: $0) }
+        }.map(\.key)
+        if nodes.isEmpty { return nil }
+        return Symptom(
+            .diskLost, .inferred(.misplacedAgents), nodes: nodes,
+            since: nodes.compactMap { state.nodes[$0]?.started }.min())
     }
 
     /// The nodes that have lost their data, except those for which `NodeSymptoms` already tells the

@@ -7,7 +7,7 @@ internal import MusterVerdicts
 package enum NodeCondition: Sendable {
     /// Neither the node's agent nor its server shows a sign of life.
     /// `standby` is the request that lets a waiting node take its place; empty if there is none.
-    case down(NodeState.Liveness, outlook: Outlook, standby: [Advice])
+    case down(NodeState.Liveness, outlook: Outlook, standby: [Advice], StartRisk?)
     /// The node's agent is silent, but its server works. `reachedBy` is a leader that reaches the
     /// server; nil if the server is itself a leader that others follow.
     /// `isBlocked` says whether the agent has last reported that it cannot observe its server.
@@ -110,7 +110,7 @@ struct NodeSymptoms {
             ? .agentSilent(reachedBy: leader, isBlocked: isBlocked)
             : .down(
                 isRecorded ? nodeState.liveness : .down, outlook: removalOutlook(of: nodeState),
-                standby: useOfWaitingNode(for: nodeState))
+                standby: useOfWaitingNode(for: nodeState), StartRisk(of: node, in: state))
         return Symptom(
             hasWorkingServer ? .agentSilent : .memberDown, of: node, condition,
             examined.severity(ofOutageOf: [node]),
@@ -181,6 +181,9 @@ struct NodeSymptoms {
     private func isUnhealthyVoter(_ node: NodeID) -> Bool {
         state.policy != nil
             && state.groups(of: node).contains { group in
+                if examined.health[group]?.condition == .lost {
+                    return state.isVoter(node, in: group)
+                }
                 guard let health = examined.health[group]?.countingParticipatingVoters else {
                     return false
                 }

@@ -43,10 +43,20 @@ struct ReportedSymptoms {
         case .serverDown where isStartRepeated(on: node):
             return
                 "Muster has started it without success, and tries again; read the server's output, and correct the cause"
+        case .serverDown where state.isJoiningWithoutVote(node) && isBeingStarted(node):
+            return
+                "Muster is starting it as a new member, so do not start it by hand. If this lasts, read the server's output, "
+                + "and check that it and the other servers can connect to each other"
         case .serverSilent where isNeededForMajority(node):
             return
                 "leave it running until the other voters are back: its leader still reaches it, and needs it for the majority"
         default: return problem.advice
+        }
+    }
+
+    private func isBeingStarted(_ node: NodeID) -> Bool {
+        state.seats.all.contains {
+            $0.node == node && $0.step.name == .start && state.isInProgress($0)
         }
     }
 
@@ -73,10 +83,16 @@ struct ReportedSymptoms {
         if let member = memberWithoutAgent(namedBy: problem, of: nodes[0]) {
             return symptom(problem, on: nodes, aboutUnstarted: member)
         }
+        if problem.code == .other, !problem.awaited.isEmpty {
+            return symptomOfAwaitedServers(problem, reportedBy: nodes[0])
+        }
         let keepsServersDown = nodes.allSatisfy {
             explainsStoppedVoter(problem, on: $0) || preventsJoin(problem, of: $0)
         }
         let code = keepsServersDown ? .serverDown : Self.findingCode(of: problem)
+        let refusesWrites =
+            (problem.code == .noSpace || problem.blocksWrites)
+            && nodes.contains { state.isMember($0) }
         let severity: Symptom.Severity =
             switch code {
             // A hold excuses a stop, but not a voter that fails to start with its server.
@@ -86,9 +102,7 @@ struct ReportedSymptoms {
             case .networkPartition: examined.severity(ofOutageOf: problem.unreached)
             case .serverUnobserved where problem.code == .unobserved:
                 examined.severity(ofOutageOf: nodes)
-            case .diskFull
-            where problem.code == .noSpace && nodes.contains(where: { state.isMember($0) }):
-                .writesRefused
+            case _ where refusesWrites: .writesRefused
             case .nodeWarning: .notice
             default: .trouble
             }
@@ -98,7 +112,7 @@ struct ReportedSymptoms {
             symptom.stoppedServers = nodes.filter(isMissedByLeader)
         }
         if problem.code == .serverDown {
-            symptom.awaitedNodes = problem.awaitedNodes.filter(isAbsent)
+            symptom.awaitedNodes = problem.awaited.filter(isAbsent)
         }
         let mayNeedRequest =
             problem.addressChange != nil || code == .serverDown
@@ -108,6 +122,17 @@ struct ReportedSymptoms {
         }
         return symptom.advising(
             nodes.lazy.map { examined.advice(on: .server($0)) }.first { !$0.isEmpty } ?? [])
+    }
+
+    /// A warning about the servers of other nodes belongs to the finding of those nodes.
+    private func symptomOfAwaitedServers(_ problem: NodeProblem, reportedBy node: NodeID) -> Symptom
+    {
+        var symptom = Symptom(
+            .serverDown, .node(node, .reported(problem)),
+            examined.severity(ofOutageOf: problem.awaited), nodes: problem.awaited,
+            since: problem.since)
+        symptom.awaitedNodes = problem.awaited
+        return symptom
     }
 
     private func isAbsent(_ node: NodeID) -> Bool {
@@ -207,7 +232,8 @@ struct ReportedSymptoms {
             problem.code.rawValue, problem.group?.text ?? "", problem.addressChange?.rawValue ?? "",
             mustMatchExactly ? problem.text : problem.text.filter { !$0.isNumber }, problem.advice,
         ]
-        return (parts + flags.map(\.description) + problem.unreached.map(\.text)).joined(
+        let otherNodes = (problem.unreached + problem.awaited).map(\.text)
+        return (parts + flags.map(\.description) + otherNodes).joined(
             separator: "\n")
     }
 
@@ -220,6 +246,18 @@ struct ReportedSymptoms {
         // The server has returned, and its silent agent cannot say so.
         if [.serverDown, .serverSilent].contains(problem.code), state.nodes[node]?.liveness != .up,
             examined.isServerInContact(node)
+        {
+            return false
+        }
+        // The finding about the silent member has this warning.
+        if problem.preventsStart, state.nodes[node]?.liveness != .up, state.isMember(node),
+            !examined.isServerInContact(node), StartRisk(of: node, in: state) == .reported(problem)
+        {
+            return false
+        }
+        // The report about a member outlasts that member by some seconds.
+        if let group = problem.group.flatMap({ state.groups[$0] }), !problem.awaited.isEmpty,
+            !problem.awaited.contains(where: { group.has($0) && examined.hasNoAgent($0) })
         {
             return false
         }
@@ -238,12 +276,6 @@ struct ReportedSymptoms {
 }
 
 extension NodeProblem {
-    /// The names after "waits for" at the end of the text. The message has no member for them.
-    fileprivate var awaitedNodes: [NodeID] {
-        guard let words = text.ranges(of: " waits for ").last else { return [] }
-        return text[words.upperBound...].split(separator: " ").map { NodeID(unchecked: String($0)) }
-    }
-
     /// Whether the text has the node's name as a whole word. "91 % full" does not mention the node 1.
     fileprivate func mentions(_ node: NodeID) -> Bool {
         text.ranges(of: node.text).contains { range in

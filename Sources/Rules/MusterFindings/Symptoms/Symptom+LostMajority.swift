@@ -51,7 +51,10 @@ extension Symptom {
         }
         if isOnOtherDisk(voter, in: group, state) { return .onOtherDisk(voter) }
         let problem = nodeState.problems.first { $0.group == group && !$0.advice.isEmpty }
-        return problem.map { .reporting(voter, $0) } ?? .stopped(voter)
+        // A server with an alarm runs, so it cannot be started.
+        let alarm =
+            state.isServerDown(on: voter) ? nil : nodeState.problems.first { $0.code == .alarm }
+        return (problem ?? alarm).map { .reporting(voter, $0) } ?? .stopped(voter)
     }
 
     private static func isOnOtherDisk(_ voter: NodeID, in group: GroupID, _ state: ClusterState)
