@@ -54,7 +54,7 @@ import Testing
         ])
         let snapshot = ClusterSnapshot(
             scene.world.state, scene.world.evidence, now: scene.world.now)
-        #expect(try lastNode(in: snapshot)["statusLabel"] == .text("up, server down"))
+        #expect(try lastNode(in: snapshot)["finding"] == .text("serverDown"))
         #expect(GroupView.all(snapshot).first?.resultValue?["troubleLabel"] == .text("no majority"))
     }
 

@@ -85,7 +85,7 @@ export function node(name, id) {
       ].filter(([, value]) => value);
       const columns = ['Group', 'Role', 'Server', 'Healthy', 'Behind', 'Data'];
       return [
-        heading(name, null, id, badge(data.membership, ''), badge(data.statusLabel, {up: 'good', 'up, server down': 'bad', suspect: 'warning', 'agent silent': 'warning', stopping: 'warning', down: 'bad'}[data.statusLabel])),
+        heading(name, null, id, badge(data.membership, ''), badge(data.statusLabel, {up: 'good', suspect: 'warning', 'agent silent': 'warning', stopping: 'warning', down: 'bad'}[data.statusLabel])),
         findings(data.findings),
         h('div.split', null,
           h('div', null,

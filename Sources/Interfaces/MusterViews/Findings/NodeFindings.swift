@@ -33,13 +33,6 @@ package struct NodeFindings {
         }
     }
 
-    /// Whether a finding says that the node's server is stopped or hangs.
-    func isServerDown(on node: NodeID) -> Bool {
-        all.lazy.flatMap(\.symptoms).contains {
-            [.serverDown, .serverSilent].contains($0.code) && $0.nodes.contains(node)
-        }
-    }
-
     /// Whether the journal records anything unusual about a node. Findings need the recent reports of
     /// all agents, which cost far more to read than the state.
     package static func areLikely(in state: ClusterState) -> Bool {

@@ -16,7 +16,6 @@ package struct NodeView: ResultObject {
     /// The findings whose cause lies on this node, the worst first.
     package let findings: [FindingView]
     private let isOnlyAgentSilent: Bool
-    private let isServerDown: Bool
     /// Nil if the node is not being removed.
     package private(set) var removal: RemovalView?
 
@@ -36,7 +35,6 @@ package struct NodeView: ResultObject {
         groups = record.groups.map { NodeGroupView($0, of: id, heard) }
         self.findings = findings.about([id])
         isOnlyAgentSilent = findings.isOnlyAgentSilent(on: id)
-        isServerDown = findings.isServerDown(on: id) && state.isServerDown(on: id)
         removal = RemovalView(ClusterSnapshot(state), id)
     }
 
@@ -57,7 +55,6 @@ package struct NodeView: ResultObject {
 
     private var statusLabel: String {
         if isOnlyAgentSilent { return "agent silent" }
-        if isServerDown { return "up, server down" }
         let isStopping = node.stopAnnounced && node.liveness != .down
         return isStopping ? "stopping" : record.liveness.rawValue
     }
@@ -78,11 +75,11 @@ package struct NodeView: ResultObject {
         ) { $0.record.liveness },
         .init(
             "statusLabel",
-            "the status for people; agent silent: the node's server works; up, server down: only its agent works; stopping: the node has announced its stop",
+            "the status for people; agent silent: the node's server works; stopping: the node has announced its stop",
             title: "status",
             tones: [
                 "up": .good, "suspect": .warning, "agent silent": .warning, "stopping": .warning,
-                "down": .bad, "up, server down": .bad,
+                "down": .bad,
             ]
         ) { $0.statusLabel },
         .init(
