@@ -50,12 +50,6 @@ package struct GroupView: ResultObject {
         return code == .noLeader ? "no report from its leader" : code.rawValue
     }
 
-    /// Without a leader no voter counts as healthy, so the number would overstate what is missing.
-    private var spareLabel: Int? {
-        guard !isUnknown, let working, !working.healthy.isEmpty else { return nil }
-        return working.toleratedFailures
-    }
-
     package static let form = ResultForm<GroupView>([
         .init("cluster", "the cluster's name", .wide) { $0.state.id },
         .init("group", "the group's name") { $0.id },
@@ -103,7 +97,7 @@ package struct GroupView: ResultObject {
         .init(
             "spareLabel", "the same for people; absent: no leader reports", title: "spare",
             tones: ["0": .warning]
-        ) { $0.spareLabel },
+        ) { $0.isUnknown ? nil : $0.working?.toleratedFailures },
         .init("oneMoreFailure", "the effect of one more failure", .wide) {
             $0.isUnknown
                 ? "has an unknown effect, because no leader reports"
