@@ -18,6 +18,7 @@ package struct ElectionSeries: Hashable, Sendable {
 
     package var isLong: Bool { count > Self.usualCount }
 
+    /// Whether an election at that moment would continue the series.
     package func goesOn(at moment: Timestamp, lease: Duration) -> Bool {
         moment - last < lease * Self.calmLeases
     }
