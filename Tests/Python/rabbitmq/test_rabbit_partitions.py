@@ -13,6 +13,7 @@ import test_etcd
 from amqp_reader import read_stream
 from patience import PATIENCE
 from rabbit_cluster import RabbitCluster
+from test_rabbit_unit import may_start
 from test_rabbitmq import POLICY, Muster, is_old, until
 
 REFUSED = 6
@@ -106,6 +107,7 @@ class PartitionTests(unittest.TestCase):
             self.declares(self.victim, "late")
 
         self.stops(self.victim)
+        self.assertTrue(may_start(self.victim.environment()))
         self.victim.start()
         self.victim.until_started()
         until("status is well", lambda: self.muster.run("status", check=False).returncode == 0)
@@ -153,13 +155,18 @@ class PartitionTests(unittest.TestCase):
         self.names("may not know its queues such as newer.")
         self.muster.ends(self.victim)
         self.victim.kill()
+        self.assertFalse(may_start(self.victim.environment()))
         self.names(f"do not simply start {self.victim.name}")
         self.muster.beside(self.victim)
         self.saves_newer()
 
     def saves_newer(self):
         """Follows the advice for a stopped broker with a queue of its own."""
-        self.assertIn("block its connections", self.names("the broker does not run"))
+        advice = self.names("the broker does not run")
+        self.assertIn("block its connections", advice)
+        self.assertFalse(may_start(self.victim.environment()))
+        pathlib.Path(re.search("`touch ([^`]+)`", advice)[1]).touch()
+        self.assertTrue(may_start(self.victim.environment()))
         for broker in (self.first, self.second):
             broker.evaluate(f"erlang:set_cookie('{self.victim.name}', cut_off)")
         self.victim.start()

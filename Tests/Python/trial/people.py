@@ -215,6 +215,11 @@ class Person:
             self.tell(f"reads, and does: {sentence}")
             self.empty_and_delete(self.installation.machine(found[1]), found[2].split())
             return
+        if found := re.search(r"([\w@]+): the broker does not .* such as ([^;]+);.* `(touch [^`]+)`", sentence):
+            if self.is_over.is_set():
+                self.tell(f"reads, and does: {sentence}")
+                self.start_alone(self.installation.machine(found[1]), found[3], found[2].split())
+            return
         if self.is_over.is_set() and self.start_stopped(sentence):
             return
         for line in re.findall(r"`muster ([^`]+)`", sentence):
@@ -248,6 +253,18 @@ class Person:
             machine.shell(f"systemctl start {self.engine.units}")
             time.sleep(2)
         return any(each.processes(self.engine.program) for each in stopped)
+
+    def start_alone(self, machine: Machine, permission: str, names: list[str]) -> None:
+        """Starts a server without its peers, and fetches the data that only it may have."""
+        waiting = [each for each in self.clients.stores if each.name in names]
+        with self.engine.room.partition(machine, [each for each in self.engine.machines if each is not machine], False):
+            machine.shell(f"{permission}; systemctl restart {self.engine.units}")
+            deadline = time.monotonic() + 120
+            while waiting and time.monotonic() < deadline:
+                time.sleep(5)
+                with contextlib.suppress(*NO_ANSWER):
+                    waiting[-1].is_given_up |= {*waiting[-1].keys} <= self.engine.read(machine, waiting[-1].name)
+                    waiting.pop()
 
     def empty_and_delete(self, machine: Machine, names: list[str]) -> None:
         """A store that lacks acknowledged writes stays for the judge."""

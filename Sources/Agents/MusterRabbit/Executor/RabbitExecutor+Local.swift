@@ -17,7 +17,14 @@ extension RabbitExecutor {
         }
         var work = work
         work.command.group = nil
-        if case .startMember = work.command.action { return await start(work) }
+        if case .startMember = work.command.action {
+            // The hook would allow the start that `mayStart` prevents. A running broker is not started.
+            if splitMemory.hasUnsharedQueues, (try? await client.look()) == nil {
+                return .failed(
+                    .preconditionFailed, "a start can delete queues that only this broker knows")
+            }
+            return await start(work)
+        }
         var (sight, isRunning): (BrokerSight?, Bool) = (nil, true)
         do throws(ErlangProblem) {
             sight = try await client.look()

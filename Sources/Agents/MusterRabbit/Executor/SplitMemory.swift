@@ -7,7 +7,8 @@ internal import Synchronization
 ///
 /// A broker that hangs or has ended cannot be asked, but it still has the queues that only its side of a
 /// partition knew. The answer has to outlast the agent too, for example if the machine loses power. So the file
-/// `muster-split` keeps it. A broker that never had such queues has no such file.
+/// `muster-split` keeps it. The program `mayStart` reads that file too, so that a boot does not start the
+/// broker. A broker that never had such queues has no such file.
 final class SplitMemory: Sendable {
     static let fileName = "muster-split"
 
@@ -75,7 +76,8 @@ final class SplitMemory: Sendable {
             "\(problem.text). Since a partition, it has queues that other brokers may not know, such as \(names.joined(separator: " "))",
             advice:
                 "its next start deletes these queues if it reaches those brokers. To save their messages, first block "
-                + "its connections to the other brokers. Then restart it, and let consumers empty the queues"
+                + "its connections to the other brokers. Then allow one start with `touch \(folder.path)/muster-start`, "
+                + "restart it, and let consumers empty the queues"
         ).preventingStart
     }
 
