@@ -1,3 +1,5 @@
+internal import MusterModel
+
 /// What a cluster costs after many groups, requests or other clusters have come and gone, beside the same
 /// cluster without them.
 struct LeftoverBenchmark {
@@ -10,6 +12,7 @@ struct LeftoverBenchmark {
         case status
         case why
         case scrape = "a scrape"
+        case console = "a page of the console"
         case memory = "memory of a new manager"
     }
 
@@ -46,6 +49,7 @@ struct LeftoverBenchmark {
             case .status: try await meter.query("status", expecting: "service-0", codes: [0, 3])
             case .why: try await meter.query("why", "n0", expecting: "n0")
             case .scrape: try await meter.scrape()
+            case .console: try await meter.consolePage(of: ClusterID(unchecked: "service-0"))
             case .memory: try await meter.newManager().megabytes
             }
         }

@@ -47,12 +47,24 @@ struct ProgramMeter {
 
     /// The best of several scrapes of `muster serve`.
     func scrape() async throws -> Double {
+        try await serving(["metrics"], expecting: "muster_cluster_groups{")
+    }
+
+    /// The requests with which the console refreshes the page of a cluster.
+    func consolePage(of cluster: ClusterID) async throws -> Double {
+        let queries = ["status?", "nodes?lag=true&", "groups?", "removals?", "changes?"]
+        return try await serving(
+            queries.map { "api/v1/\($0)cluster=\(cluster.text)" }, expecting: "\"n0\"")
+    }
+
+    private func serving(_ paths: [String], expecting line: String) async throws -> Double {
         let server = try Tool([program, "serve", "--listen", "127.0.0.1:0"] + logOption)
         defer { server.signal(SIGKILL); server.wait() }
-        let line = "muster_cluster_groups{"
         // The server listens before it has read the log.
-        _ = try await start(of: server) { (try? await server.scrape(expecting: line)) != nil }
-        return try await best { try await server.scrape(expecting: line) }
+        _ = try await start(of: server) {
+            (try? await server.scrape(paths, expecting: line)) != nil
+        }
+        return try await best { try await server.scrape(paths, expecting: line) }
     }
 
     /// The start of a manager that takes over, and its memory afterwards.

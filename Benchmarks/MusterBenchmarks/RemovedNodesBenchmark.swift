@@ -14,6 +14,7 @@ struct RemovedNodesBenchmark {
         case log = "log --since 1m"
         case at = "at, per MB of journal, beside a tenth of them"
         case scrape = "a scrape"
+        case console = "a page of the console"
         case memory = "memory of a new manager"
         case agent = "start of an agent"
 
@@ -21,7 +22,7 @@ struct RemovedNodesBenchmark {
             switch self {
             case .life: "KB"
             case .memory: "MB"
-            case .status, .why, .whyRemoved, .log, .at, .scrape, .agent: "ms"
+            case .status, .why, .whyRemoved, .log, .at, .scrape, .console, .agent: "ms"
             }
         }
 
@@ -31,7 +32,7 @@ struct RemovedNodesBenchmark {
             case .life: .atMost(1.1)
             case .at: .atMost(1)
             case .whyRemoved: nil
-            case .status, .why, .log, .scrape, .memory, .agent: .atMost(2)
+            case .status, .why, .log, .scrape, .console, .memory, .agent: .atMost(2)
             }
         }
     }
@@ -98,6 +99,10 @@ struct RemovedNodesBenchmark {
             }
         case .scrape:
             return try await ProgramMeter.inTurns(both, rounds: 1) { try await $0.scrape() }
+        case .console:
+            return try await ProgramMeter.inTurns(both, rounds: 1) {
+                try await $0.consolePage(of: id)
+            }
         case .memory:
             return try await ProgramMeter.inTurns(both, rounds: 1) {
                 try await $0.newManager().megabytes

@@ -29,15 +29,15 @@ extension Tool {
     /// Where this `muster serve` listens; nil until it has said so.
     private var address: Substring? { (out + err).firstMatch(of: /127\.0\.0\.1:[0-9]+/)?.0 }
 
-    /// The processor time of this `muster serve` during a scrape.
-    func scrape(expecting line: String) async throws -> Double {
+    /// The processor time of this `muster serve` while it answers requests for these paths.
+    func scrape(_ paths: [String] = ["metrics"], expecting line: String) async throws -> Double {
         guard let address else { throw BenchmarkFailure("the server names no address: \(err)") }
         let before = ManagerProcess.processorSeconds(of: self)
-        let page = try await Self.finished([
-            "curl", "--silent", "--fail", "--noproxy", "*", "http://\(address)/metrics",
-        ])
-        guard page.out.contains(line) else {
-            throw BenchmarkFailure("the metrics do not have \(line)")
+        let pages = try await Self.finished(
+            ["curl", "--silent", "--fail", "--fail-early", "--noproxy", "*"]
+                + paths.map { "http://\(address)/\($0)" })
+        guard pages.out.contains(line) else {
+            throw BenchmarkFailure("the answers of the server do not have \(line)")
         }
         return ManagerProcess.processorSeconds(of: self) - before
     }
