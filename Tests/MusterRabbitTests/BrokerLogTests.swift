@@ -17,11 +17,24 @@ import Testing
     ]
 
     private func failure(in messages: [String]) throws -> BootFailure? {
+        try read(\.bootFailure, in: messages)
+    }
+
+    private func read<Fact>(_ fact: (BrokerLog) -> Fact, in messages: [String]) throws -> Fact {
         let file = FileManager.default.temporaryDirectory.appending(path: "muster-log-\(UUID())")
         let lines = messages.map { "2026-01-01 10:00:00.169446+00:00 [error] <0.223.0> \($0)\n" }
         try Data(lines.joined().utf8).write(to: file)
         defer { try? FileManager.default.removeItem(at: file) }  // a leftover does no harm
-        return BrokerLog(path: file.path()).bootFailure
+        return fact(BrokerLog(path: file.path()))
+    }
+
+    @Test func `only the last run tells how the broker has ended`() throws {
+        let (start, stop) = (
+            "Server startup complete; 0 plugins started.", "RabbitMQ is asked to stop..."
+        )
+        #expect(try read(\.ending, in: [start, stop]) == .orderly)
+        #expect(try read(\.ending, in: [start, stop, start]) == .sudden)
+        #expect(try read(\.ending, in: ["accepting AMQP connection"]) == nil)
     }
 
     @Test func `the innermost error of the last start is the cause`() throws {

@@ -51,6 +51,15 @@ final class RabbitDiskTests {
         #expect(try disk.strangers() == [root + "/base/r@h/notes"])
     }
 
+    @Test(arguments: [-60.0, 60])
+    func `a configuration is untried if it is newer than the last start`(age: Double) throws {
+        try make("base/r@h/coordination/r@h", "base/r@h/rabbit_serial", "mq.conf")
+        try FileManager.default.setAttributes(
+            [.modificationDate: Date.now - age], ofItemAtPath: root + "/mq.conf")
+        let disk = try disk("base", settings: "CONFIG_FILE=\(root)/mq")
+        #expect(disk.untriedConfiguration == (age < 0 ? root + "/mq.conf" : nil))
+    }
+
     @Test(arguments: ["MNESIA_DIR=%", "export RABBITMQ_MNESIA_DIR=\"%/\" # moved"])
     func `an empty folder with another name is known from RabbitMQ's settings`(
         _ line: String

@@ -22,6 +22,7 @@ package final class EtcdExecutor: Executor {
     let vote: EtcdVoteCheck
     let peerCertificates: EtcdPeerCertificates
     let readdition = EtcdReadditionCheck()
+    private let peerPorts = EtcdPeerPorts()
     let state = Mutex(State())
 
     struct State {
@@ -116,6 +117,7 @@ package final class EtcdExecutor: Executor {
             return try await unasked(error)
         }
         guard let view = found else { return try notRunning() }
+        peerPorts.reset()
         // Another cluster is not asked for its members.
         let isMember = isForeign(view.own) || view.me != nil
         let entry = NodeGroup(
@@ -168,11 +170,25 @@ package final class EtcdExecutor: Executor {
         } catch {
             throw .unavailable(error.description)
         }
-        return lastKnown(
-            .stopped,
-            NodeProblem(
+        return lastKnown(.stopped, problemOfStoppedServer())
+    }
+
+    private func problemOfStoppedServer() -> NodeProblem {
+        peerPorts.checkIfDue(limit: options.limit) { [self] in
+            // Without a working member, closed ports are no sign of a firewall.
+            let members = (try? await askNeighbours().members) ?? []
+            return members.filter { !$0.peers.contains(options.peer) }.flatMap(\.peers)
+        }
+        guard let url = peerPorts.closedURL else {
+            return NodeProblem(
                 .serverDown, group: options.group, silence,
-                advice: "start etcd; if it ends again, its log says why"))
+                advice: "start etcd; if it ends again, its log says why")
+        }
+        return NodeProblem(
+            .serverDown, group: options.group,
+            "\(silence), and this machine cannot connect to the peer port of any other member, such as \(url). "
+                + "They answer at their client port, so a firewall probably blocks the peer port",
+            advice: "open the peer port between this machine and the others, and then start etcd")
     }
 
     /// What the node's folder says of its member, while no server can be asked.

@@ -181,7 +181,7 @@ def world(cluster: EtcdCluster | None = None, *more: str) -> Iterator[World]:
             wait_for("all members are known", lambda: it.run(
                 "wait", "--timeout", "5s", *(word for each in etcd.servers for word in ("--for", f"node/{each.name}=member"))).returncode == 0)
             wait_for("the policy is in effect", lambda: it.run("configure", *POLICY).returncode == 0)
-            wait_for("the cluster is well", lambda: it.health == "well")
+            wait_for("the cluster works", lambda: it.health == ("well" if len(etcd.servers) >= 3 else "degraded"))
             yield it
         finally:
             for name in [*it.processes]:
@@ -189,6 +189,26 @@ def world(cluster: EtcdCluster | None = None, *more: str) -> Iterator[World]:
 
 
 class HealthTests(unittest.TestCase):
+    def test_a_stopped_server_that_reaches_no_peer_port_says_so(self) -> None:
+        with world(EtcdCluster(1)) as it:
+            first, learner = it.etcd.servers[0], it.etcd.new_server()
+            (member,) = json.loads(it.etcd.control("member", "list", "-w", "json"))["members"]
+            it.etcd.control("member", "add", learner.name, "--learner", f"--peer-urls={learner.peer}")
+            learner.start(it.etcd.servers, "existing")
+            wait_for("the learner has data", (learner.folder / "member/wal").exists)
+            it.agent(learner)
+
+            def says(text: str) -> bool:
+                return text in " ".join(it.run("node", learner.name).stdout.split())
+
+            wait_for("its agent has seen it", lambda: any("server" in each for each in it.ask("node", learner.name).get("groups", [])))
+            learner.kill()
+            closed = f"http://127.0.0.1:{free_ports(1)[0]}"
+            it.etcd.control("member", "update", f"{member['ID']:x}", f"--peer-urls={closed}")
+            wait_for("the port is named", lambda: says(f"the peer port of any other member, such as {closed}"))
+            it.etcd.control("member", "update", f"{member['ID']:x}", f"--peer-urls={first.peer}")
+            wait_for("only the stop is left", lambda: "peer port" not in json.dumps(it.ask("node", learner.name)["problems"]))
+
     def test_a_crashed_server_is_reported_and_silent_agents_are_no_loss(self) -> None:
         with world() as it:
             wait_for("no alert fires", lambda: not alerts(it.metrics))

@@ -1,7 +1,7 @@
 internal import Glibc
 internal import MusterAgent
 
-/// The log file of a broker, which alone knows why a start has failed.
+/// The log file of a broker, which alone knows why a start has failed, and how the broker has ended.
 package struct BrokerLog: Sendable {
     package let path: String
 
@@ -9,19 +9,25 @@ package struct BrokerLog: Sendable {
     private static let tailBytes = 256 << 10
     private static let linesMax = 40
     private static let fatal = "** FATAL **"
+    private static let signsOfStop = ["SIGTERM received", "RabbitMQ is asked to stop"]
 
     package init(path: String) { self.path = path }
 
+    /// How the process of a broker has ended.
+    package enum Ending: Sendable { case orderly, sudden }
+
+    /// The end of the last run, for a broker that does not run; nil if the end of the log does not show it.
+    package var ending: Ending? {
+        for line in lastLines.reversed() {
+            if Self.signsOfStop.contains(where: line.hasPrefix) { return .orderly }
+            if Self.showsLaterStart(line) { return .sudden }
+        }
+        return nil
+    }
+
     /// The failure of the last start; nil if the end of the log shows none.
     package var bootFailure: BootFailure? {
-        var state = stat()
-        guard stat(path, &state) == 0 else { return nil }
-        let offset = max(0, state.st_size - Self.tailBytes)
-        // The agent need not be allowed to read the log.
-        guard let bytes = try? LocalFile.read(path, first: Self.tailBytes, from: offset) else {
-            return nil
-        }
-        let lines = bytes.split(separator: UInt8(ascii: "\n")).map(Self.message)
+        let lines = lastLines
         guard let start = lines.lastIndex(of: "BOOT FAILED"),
             !lines[start...].contains(where: Self.showsLaterStart)
         else { return nil }
@@ -39,6 +45,15 @@ package struct BrokerLog: Sendable {
             return BootFailure(error: lines[reason...].prefix(2).joined(separator: " "))
         }
         return error.isEmpty ? nil : BootFailure(error: error)
+    }
+
+    private var lastLines: [String] {
+        var state = stat()
+        guard stat(path, &state) == 0 else { return [] }
+        let offset = max(0, state.st_size - Self.tailBytes)
+        // The agent need not be allowed to read the log.
+        let bytes = (try? LocalFile.read(path, first: Self.tailBytes, from: offset)) ?? []
+        return bytes.split(separator: UInt8(ascii: "\n")).map(Self.message)
     }
 
     private static func showsLaterStart(_ message: String) -> Bool {

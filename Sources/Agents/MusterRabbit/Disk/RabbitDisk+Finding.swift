@@ -19,16 +19,18 @@ extension RabbitDisk {
         let isOwn = name == node.text || data == configured || Self.isUsed(data, by: node)
         let continues = NodeFolder.mark(in: above)?.identity.node == node
         if isNew, !isOwn, !continues { try Self.checkName(node, of: data) }
-        let log = settings.log(of: node)
         if isNew, continues || isOwn && Self.isFree(above) {
-            self.init(folder: above, node: node, places: [name, name + "/" + node.text], log: log)
+            self.init(
+                folder: above, node: node, places: [name, name + "/" + node.text],
+                settings: settings)
         } else if isOwn {
-            self.init(folder: data, node: node, places: [""], log: log)
+            self.init(folder: data, node: node, places: [""], settings: settings)
         } else {
             let below =
                 configured.hasPrefix(data + "/") ? [configured.dropFirst(data.count + 1)] : []
             self.init(
-                folder: data, node: node, places: below.map(String.init) + [node.text, ""], log: log
+                folder: data, node: node, places: below.map(String.init) + [node.text, ""],
+                settings: settings
             )
         }
     }

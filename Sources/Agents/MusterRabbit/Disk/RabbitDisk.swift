@@ -1,3 +1,4 @@
+internal import Glibc
 package import MusterAgent
 internal import MusterModel
 
@@ -11,7 +12,7 @@ package struct RabbitDisk: Sendable {
     let node: NodeID
     /// Where the broker's folder may be, relative to the agent's. Empty is the agent's folder itself.
     let places: [String]
-    let log: BrokerLog
+    let settings: RabbitSettings
 
     private static let dataNames: Set = [
         "quorum", "coordination", "stream", "msg_stores", "schema.DAT",
@@ -43,6 +44,19 @@ package struct RabbitDisk: Sendable {
     var isShared: Bool { Self.isUsed(folder, by: node) }
 
     var brokerFolder: String { folder + "/" + place(in: folder) }
+
+    var log: BrokerLog { settings.log(of: node) }
+
+    /// The path of `rabbitmq.conf` if it has changed since the last start that has succeeded. Each such start
+    /// writes `rabbit_serial`.
+    package var untriedConfiguration: String? {
+        var (configuration, serial) = (stat(), stat())
+        guard stat(settings.configurationFile, &configuration) == 0,
+            stat(brokerFolder + "/rabbit_serial", &serial) == 0,
+            configuration.st_mtim.tv_sec > serial.st_mtim.tv_sec
+        else { return nil }
+        return settings.configurationFile
+    }
 
     /// The files of others in the broker's folder. RabbitMQ deletes them when it joins a cluster.
     package func strangers() throws(LocalProblem) -> [String] {

@@ -30,6 +30,12 @@ package struct RabbitSettings: Sendable {
             path: values["LOGS"] ?? "\(values["LOG_BASE"] ?? "/var/log/rabbitmq")/\(node).log")
     }
 
+    /// The path of `rabbitmq.conf`. RabbitMQ's setting may lack the extension.
+    var configurationFile: String {
+        let path = values["CONFIG_FILE"] ?? "/etc/rabbitmq/rabbitmq"
+        return path.hasSuffix(".conf") || path.hasSuffix(".config") ? path : path + ".conf"
+    }
+
     private mutating func set(_ name: String, _ value: String) {
         if value.isEmpty { return }
         values[name.hasPrefix(Self.prefix) ? String(name.dropFirst(Self.prefix.count)) : name] =

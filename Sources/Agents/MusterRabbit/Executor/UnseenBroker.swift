@@ -59,12 +59,28 @@ struct UnseenBroker {
                     "if that is the broker's own file, run `chmod 400` on it; then start it, and read its log if it ends again"
             )
         }
-        if start == .failed { return problemOfFailedStart }
-        return NodeProblem(
-            .serverDown, text,
-            advice:
-                "start it; if it ends again, its log says why, or the output of its service if the settings are wrong"
-        )
+        if start == .failed || options.disk.log.bootFailure != nil { return problemOfFailedStart }
+        if let file = options.disk.untriedConfiguration {
+            return NodeProblem(
+                .serverDown, "\(Self.absence), and has not started since \(file) was changed",
+                advice:
+                    "start it; if it ends at once, that change probably has a mistake. The output of its service names it, as in "
+                    + "`journalctl -u rabbitmq-server`, because the broker has not opened its log by then"
+            )
+        }
+        let advice = "start it; if it ends again, its log or the output of its service says why"
+        return switch options.disk.log.ending {
+        case .orderly:
+            NodeProblem(
+                .serverDown, "\(Self.absence): its log shows that it was told to stop",
+                advice: advice)
+        case .sudden:
+            NodeProblem(
+                .serverDown,
+                "\(Self.absence), and its log shows no orderly stop, so it has crashed, was killed or has lost power",
+                advice: advice + ". `dmesg` shows whether the machine ran out of memory")
+        case nil: NodeProblem(.serverDown, text, advice: advice)
+        }
     }
 
     /// It stays the same while a service manager repeats the start, so that the finding keeps its beginning.
