@@ -94,7 +94,10 @@ struct DevTests {
         #expect(nodes.err.contains("snapshot"), "\(nodes.err)")
         let at = try await muster("at", "now", "-o", "json").json()
         // These members follow from findings. Those need heartbeats, which the journal does not have.
-        let ofFindings = ["finding", "statusLabel", "removalLabel", "reason", "reasonLabel"]
+        let ofFindings = [
+            "finding", "statusLabel", "condition", "groupLabels", "removalLabel", "reason",
+            "reasonLabel",
+        ]
         func recorded(in page: [String: Any]) throws -> NSArray {
             let rows = try #require(page["nodes"] as? [[String: Any]])
             return NSArray(array: rows.map { $0.filter { !ofFindings.contains($0.key) } })

@@ -58,6 +58,22 @@ import Testing
         #expect(GroupView.all(snapshot).first?.resultValue?["troubleLabel"] == .text("no majority"))
     }
 
+    @Test func `a stopped leader is shown neither as up nor as a leader`() throws {
+        var scene = IncidentScene()
+        try scene.play([
+            "\(IncidentScene.threeVoters)", .stopServer(of: "n1"), .stopServer(of: "n2"),
+            .stopServer(of: "n3"), "wait 1m",
+        ])
+        let snapshot = ClusterSnapshot(
+            scene.world.state, scene.world.evidence, now: scene.world.now)
+        let group = try #require(GroupView.all(snapshot).first?.resultValue)
+        #expect(group["leader"] != nil && group["workingLeader"] == nil)
+        for node in NodeView.all(snapshot, nil).compactMap(\.resultValue) {
+            #expect(node["condition"] == .text("server down"))
+            #expect(node["groupLabels"] == .texts(snapshot.state.groups.keys.map(\.text)))
+        }
+    }
+
     @Test func `the first line of why does not call a working server down`() throws {
         let snapshot = try snapshot(after: Self.three + "contact n3\nsilence n3\nwait 1m")
         let findings = NodeFindings(snapshot).about([n3])

@@ -60,7 +60,11 @@ package struct FindingOutline: Sendable {
 
     /// Whether the effect tells something that the other lines of the finding do not.
     package func lists(_ effect: Symptom) -> Bool {
-        switch effect.code {
+        // A node whose server works is not removed, so its groups lose no copy.
+        if case .copies(.leaveWithNode) = effect.condition, cause.code == .agentSilent {
+            return false
+        }
+        return switch effect.code {
         // An inferred cause sums up the symptoms from which it was inferred.
         case .networkPartition: !cause.isInferred
         // It matters which of the silent nodes may have lost their servers too.

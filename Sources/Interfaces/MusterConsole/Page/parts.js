@@ -33,7 +33,7 @@ export function refusal({code, sentence}) {
 function seat(entry, node, group, isPast) {
   if (!entry || (!entry.role && entry.sync !== 'syncing')) return ['none', 'not a member'];
   if (!entry.role) return ['copying', 'copies the data'];
-  const kind = entry.leads ? 'leader' : entry.role;
+  const kind = entry.leads && group.workingLeader ? 'leader' : entry.role;
   if (isPast) return [`past ${kind}`, kind];
   const isSick = entry.role === 'voter' && (group.working ? !group.working.includes(node.node) : node.statusLabel === 'down');
   return [isSick ? `${kind} sick` : kind, isSick ? `${kind}, not healthy` : kind];
@@ -87,7 +87,7 @@ export function matrix(cluster, nodes, groups, isPast = false) {
   // With few groups there is space for more columns about the nodes.
   const isWide = columns.length <= 6;
   const state = node => node.membership === 'removed' ? 'removed' : !isPast && node.statusLabel === 'down' ? 'down' : null;
-  const more = [['Status', node => node.statusLabel], ['Since', node => node.statusSince && (isPast ? at : ago)(node.statusSince)],
+  const more = [['Status', node => node.condition], ['Since', node => node.statusSince && (isPast ? at : ago)(node.statusSince)],
     ['Address', node => node.address], ['Zone', node => node.zone]].filter(([, value]) => isWide && rows.some(value));
   const row = node => h('tr', {'data-key': node.node, class: state(node)},
     h('th', {scope: 'row', title: node.address || null}, h('a', {href: view(cluster, 'node', node.node)}, node.node), h('small', null, describe(node))),

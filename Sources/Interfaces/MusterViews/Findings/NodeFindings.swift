@@ -33,6 +33,17 @@ package struct NodeFindings {
         }
     }
 
+    /// Whether the node's agent reports a stopped or hanging server, or a group has lost its majority without it.
+    func hasFailedServer(on node: NodeID) -> Bool {
+        all.lazy.flatMap(\.symptoms).contains { symptom in
+            guard symptom.nodes.contains(node) else { return false }
+            if case .group(_, .tooFewRunning(_, let away)) = symptom.condition {
+                return away.contains(.stopped(node))
+            }
+            return [.serverDown, .serverSilent].contains(symptom.reportedProblem?.code)
+        }
+    }
+
     /// Whether the journal records anything unusual about a node. Findings need the recent reports of
     /// all agents, which cost far more to read than the state.
     package static func areLikely(in state: ClusterState) -> Bool {

@@ -127,14 +127,22 @@ struct NodeWords {
     private func silentAgent(_ leader: NodeID?, isBlocked: Bool) -> Wording {
         let proof =
             leader.map { "the leader \($0) reaches it" } ?? "it leads, and other members follow it"
+        let wasStopped = context.state.nodes[node]?.stopAnnounced == true
+        let origin =
+            wasStopped
+            ? "It has announced its stop, so somebody has stopped it"
+            : "It has announced no stop, so it has crashed, hangs, or cannot reach Muster's own log"
+        let step =
+            wasStopped
+            ? "start its agent"
+            : "if the agent runs, its output says why it cannot reach Muster's log, such as a firewall or a refused credential; "
+                + "otherwise start or restart its agent"
         return Wording(
             isBlocked
                 ? "the server of \(node) works: \(proof). Its agent sends no heartbeats while it cannot observe that server"
                 : "the agent of \(node) is silent, but its server works: \(proof)",
-            context.unlessPlanned(
-                .guess("start or restart its agent, and check that the agent reaches Muster's log")),
-            detail:
-                "the agent is Muster's process beside the server, and the log is Muster's own database. "
+            context.unlessPlanned(.guess(step)),
+            detail: "the agent is Muster's process beside the server. \(origin). "
                 + "Leave the server running: Muster removes no node for silence while its server works"
         )
     }

@@ -43,6 +43,11 @@ package struct GroupView: ResultObject {
     /// Without a leader's report, no voter counts as healthy. That does not mean that the group has failed.
     private var isUnknown: Bool { known?.condition == .unknown }
 
+    private var workingLeader: NodeID? {
+        guard let leader = group.leader, health?.condition != .lost else { return nil }
+        return state.isServerDown(on: leader) ? nil : leader
+    }
+
     /// A missing report does not show that the leader is gone: its agent may be away.
     private var troubleLabel: String? {
         if health?.condition == .lost { return "no majority" }
@@ -53,7 +58,11 @@ package struct GroupView: ResultObject {
     package static let form = ResultForm<GroupView>([
         .init("cluster", "the cluster's name", .wide) { $0.state.id },
         .init("group", "the group's name") { $0.id },
-        .init("leader", "the leader") { $0.group.leader },
+        .init("leader", "the leader, as last observed", .hidden) { $0.group.leader },
+        .init(
+            "workingLeader", "the same; absent: its server is down, or it has no majority",
+            title: "leader"
+        ) { $0.workingLeader },
         .init("term", "the Raft term", .wide) { $0.group.term },
         .init("version", "the version of the configuration: TERM.INDEX", .wide) {
             $0.group.configuration?.version

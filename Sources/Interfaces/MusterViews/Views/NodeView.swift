@@ -16,6 +16,7 @@ package struct NodeView: ResultObject {
     /// The findings whose cause lies on this node, the worst first.
     package let findings: [FindingView]
     private let isOnlyAgentSilent: Bool
+    private let hasFailedServer: Bool
     /// Nil if the node is not being removed.
     package private(set) var removal: RemovalView?
 
@@ -35,6 +36,7 @@ package struct NodeView: ResultObject {
         groups = record.groups.map { NodeGroupView($0, of: id, heard) }
         self.findings = findings.about([id])
         isOnlyAgentSilent = findings.isOnlyAgentSilent(on: id)
+        hasFailedServer = findings.hasFailedServer(on: id)
         removal = RemovalView(ClusterSnapshot(state), id)
     }
 
@@ -59,6 +61,12 @@ package struct NodeView: ResultObject {
         return isStopping ? "stopping" : record.liveness.rawValue
     }
 
+    /// The journal keeps a failed leader until another one is elected.
+    private var groupLabels: [String] {
+        record.membership == .removed
+            ? [] : Messages.standing(record, marksLeader: !hasFailedServer)
+    }
+
     private func ifHeard<Value>(_ value: Value) -> Value? {
         node.liveness == .unknown ? nil : value
     }
@@ -76,12 +84,15 @@ package struct NodeView: ResultObject {
         .init(
             "statusLabel",
             "the status for people; agent silent: the node's server works; stopping: the node has announced its stop",
-            title: "status",
+            .hidden
+        ) { $0.statusLabel },
+        .init(
+            "condition", "the same, or server down: only the node's agent runs", title: "status",
             tones: [
                 "up": .good, "suspect": .warning, "agent silent": .warning, "stopping": .warning,
-                "down": .bad,
+                "down": .bad, "server down": .bad,
             ]
-        ) { $0.statusLabel },
+        ) { $0.hasFailedServer && $0.statusLabel == "up" ? "server down" : $0.statusLabel },
         .init(
             "statusSince", "the start of this status; absent: no heartbeat was received",
             title: "since", minor: 2
@@ -95,7 +106,7 @@ package struct NodeView: ResultObject {
             .hidden
         ) { Messages.standing($0.record) },
         .init("groupLabels", "the same for people; a removed node has none", title: "groups") {
-            $0.record.membership == .removed ? [] : Messages.standing($0.record)
+            $0.groupLabels
         },
         .init("groups", "the groups of the node, by name", .hidden) { $0.groups },
         .init("finding", "the code of the worst finding whose cause lies on the node") {
