@@ -11,12 +11,13 @@ import Testing
     private var world: JournalWorld
     private let forgotten = 0
     private let lasting = 1
+    private let snapshots = TopicPartition(.snapshots, 0)
 
     init() async throws {
         let names = (0..<20).map { "c\($0)" }.filter {
             Partitioner.partition(of: ClusterID(unchecked: $0), count: JournalWorld.partitions) == 0
         }
-        world = try await JournalWorld.calm(clusters: Array(names.prefix(2)))
+        world = try await JournalWorld.calm(clusters: Array(names.prefix(3)))
         try liveAndForget(start: 1)
         try goOn(starts: 1...100)
     }
@@ -33,8 +34,7 @@ import Testing
 
     private mutating func goOn(starts: ClosedRange<Int>) throws {
         for start in starts { world.start(lasting, start) }
-        // Only the second checkpoint counts the snapshots of the first.
-        for _ in 0..<2 { try checkpoint() }
+        try checkpoint()
     }
 
     private mutating func checkpoint() throws {
@@ -67,32 +67,43 @@ import Testing
         #expect(try await recordsOfReader() < 20)
     }
 
-    @Test mutating func `its name can be used again at any moment`() async throws {
-        world.start(forgotten, 2)
+    /// The cluster 0 is the forgotten one, and 2 is new.
+    @Test(arguments: [0, 2])
+    mutating func `a cluster that appears never sends readers back`(cluster: Int) async throws {
+        world.start(cluster, 2)
         try world.rest(0)
-        for _ in 0..<2 {
-            _ = try await recordsOfReader()
+        for _ in 0..<3 {
+            #expect(try await recordsOfReader() < 20)
             try checkpoint()
         }
-        #expect(try await recordsOfReader() < 20)
+    }
+
+    @Test mutating func `a checkpoint whose snapshot is missing hides no cluster`() async throws {
+        world.start(2, 1)
+        try goOn(starts: 101...200)
+        damageSnapshots(of: 2, from: .zero)
+        #expect(try await recordsOfReader() > 200)
     }
 
     @Test mutating func `an older snapshot does not pass for the one that the checkpoint means`()
         async throws
     {
-        let snapshots = TopicPartition(.snapshots, 0)
         let earlierEnd = world.end(of: snapshots)
         try liveAndForget(start: 2)
         try goOn(starts: 101...200)
-        let cluster = world.fleets[forgotten].cluster
+        damageSnapshots(of: forgotten, from: earlierEnd)
+        #expect(try await recordsOfReader() > 200)
+    }
+
+    private mutating func damageSnapshots(of index: Int, from start: Offset) {
+        let cluster = world.fleets[index].cluster
         world.records[snapshots] = world.records[snapshots]?.map { record in
             var record = record
             let snapshot = record.value.flatMap { Snapshot(stored: $0, JSONReader()) }
-            if record.position.offset >= earlierEnd, snapshot?.state.id == cluster {
+            if record.position.offset >= start, snapshot?.state.id == cluster {
                 record.value = Array("damaged".utf8)
             }
             return record
         }
-        #expect(try await recordsOfReader() > 200)
     }
 }

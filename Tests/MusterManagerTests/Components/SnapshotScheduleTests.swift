@@ -8,12 +8,12 @@ import Testing
 struct SnapshotScheduleTests {
     private var schedule = SnapshotSchedule(interval: 1000)
 
-    @Test mutating func `a snapshot counts only after its acknowledgement`() throws {
+    @Test mutating func `a snapshot counts at once, and until it fails`() throws {
         let reader = try ComponentSamples.reader()
-        let due = schedule.makeDueSnapshots(of: 0, reader, isStopping: false)
-        #expect(schedule.coverage(of: 0, reader)?.journalOffset == nil)
-        for snapshot in due { schedule.acknowledge(snapshot.mark, of: snapshot.index) }
+        _ = schedule.makeDueSnapshots(of: 0, reader, isStopping: false)
         #expect(schedule.coverage(of: 0, reader)?.journalOffset == Offset(2))
+        schedule.noteFailure(of: 0)
+        #expect(schedule.coverage(of: 0, reader)?.journalOffset == nil)
     }
 
     @Test mutating func `a state that is larger than a record gets a snapshot`() throws {

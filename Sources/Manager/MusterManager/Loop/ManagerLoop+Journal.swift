@@ -93,12 +93,7 @@ extension ManagerLoop {
     // MARK: Appends
 
     mutating func handleAcknowledgement(_ token: UInt64, _ place: Appended) {
-        if let publication = publisher.acknowledge(token) {
-            if case .snapshot(let index, let mark, _) = publication {
-                snapshots.acknowledge(mark, of: index)
-            }
-            return
-        }
+        if publisher.acknowledge(token) != nil { return }
         clock.note(place.appended, isLive: true, from: .managers, now: now)
         guard let index = pipelinesByDecisionToken[token],
             pipelines[index].window.acknowledge(token, at: place.offset)
@@ -110,7 +105,7 @@ extension ManagerLoop {
 
     mutating func handleFailedAppend(_ token: UInt64, _ error: LogError) {
         if let publication = publisher.fail(token, error, now: now, &effects) {
-            if case .snapshot(let index, _, _) = publication { snapshots.noteFailure(of: index) }
+            if case .snapshot(let index, _) = publication { snapshots.noteFailure(of: index) }
             return
         }
         guard let index = pipelinesByDecisionToken[token] else { return }
@@ -193,7 +188,7 @@ extension ManagerLoop {
                     reader.clusters.span[due.index].state.id)
                 continue
             }
-            publish(.snapshot(pipeline: due.index, due.mark, record))
+            publish(.snapshot(pipeline: due.index, record))
         }
         let marks = owned[partition]?.takeMarks(before: offsets) ?? SortedMap()
         let coverage = snapshots.coverage(of: partition, reader)

@@ -59,7 +59,7 @@ package struct Publisher {
         /// No checkpoint passes the input before its quarantine record is in the log.
         case quarantine(Position, NewRecord)
         /// A snapshot is not retried, because a later checkpoint writes a newer snapshot.
-        case snapshot(pipeline: Int, SnapshotSchedule.Mark, NewRecord)
+        case snapshot(pipeline: Int, NewRecord)
     }
 
     package init() {}
@@ -99,7 +99,7 @@ package struct Publisher {
     ) {
         let record: NewRecord
         switch publication {
-        case .command(let new), .quarantine(_, let new), .snapshot(_, _, let new):
+        case .command(let new), .quarantine(_, let new), .snapshot(_, let new):
             record = new
         case .checkpoint(let partition):
             // After a release, the new owner writes the checkpoints of the partition.

@@ -5,11 +5,12 @@ internal import MusterWire
 
 /// Which clusters need a new snapshot, and how much of the journal may a reader skip?
 ///
-/// Invariant: `coverage` counts only snapshots that the log has acknowledged.
+/// A checkpoint already counts the snapshots that are published with it. That is safe, because a reader
+/// starts earlier if it does not find one of them.
 ///
 /// Example, with an interval of 1,000 records: a cluster with new decisions gets a snapshot after
 /// 1,000 records in its journal partition, and a forgotten cluster at once. An unchanged cluster gets
-/// one after 100,000 records. That limits the reading in the seconds after its next decision.
+/// one after 100,000 records. That limits the reading if a snapshot of another one is lost.
 package struct SnapshotSchedule: Sendable {
     private let interval: UInt64
     /// The newest snapshot of each cluster, by the cluster's index.
@@ -18,11 +19,10 @@ package struct SnapshotSchedule: Sendable {
     private var oversizedAt: [Int: Offset] = [:]
 
     /// The point in the journal at which a snapshot was made.
-    package struct Mark: Sendable {
-        fileprivate let head: Head
-        fileprivate let isForgotten: Bool
-        fileprivate let journalOffset: Offset
-        fileprivate var isAcknowledged = false
+    private struct Mark: Sendable {
+        let head: Head
+        let isForgotten: Bool
+        let journalOffset: Offset
     }
 
     /// A reader with the snapshots of these clusters may start at this offset.
@@ -36,10 +36,10 @@ package struct SnapshotSchedule: Sendable {
     package mutating func makeDueSnapshots(
         of partition: Int32, _ reader: JournalReader, isStopping: Bool
     )
-        -> [(index: Int, mark: Mark, record: NewRecord?)]
+        -> [(index: Int, record: NewRecord?)]
     {
         guard let position = reader.positions[partition] else { return [] }
-        var snapshots: [(index: Int, mark: Mark, record: NewRecord?)] = []
+        var snapshots: [(index: Int, record: NewRecord?)] = []
         // With many clusters, there would otherwise be more snapshots than decisions.
         let distanceMin =
             4 * UInt64(reader.clusters.count { $0.partition == partition && $0.state.isKept })
@@ -64,31 +64,23 @@ package struct SnapshotSchedule: Sendable {
             let mark = Mark(
                 head: cluster.state.head, isForgotten: !cluster.state.isKept,
                 journalOffset: position)
-            if newest[index] == nil { newest[index] = mark }
+            if record != nil { newest[index] = mark }
             oversizedAt[index] = record == nil ? position : nil
-            snapshots.append((index, mark, record))
+            snapshots.append((index, record))
         }
         return snapshots
     }
 
-    /// Notes that the snapshot is in the log, so that it counts for `coverage`.
-    package mutating func acknowledge(_ mark: Mark, of index: Int) {
-        newest[index] = mark
-        newest[index]?.isAcknowledged = true
-    }
+    /// Makes the cluster due again, because the log has not taken its snapshot.
+    package mutating func noteFailure(of index: Int) { newest[index] = nil }
 
-    /// Makes the cluster due again if none of its snapshots was acknowledged.
-    package mutating func noteFailure(of index: Int) {
-        if newest[index]?.isAcknowledged == false { newest[index] = nil }
-    }
-
-    /// Nil unless every cluster with a decision in the partition has a snapshot in the log.
+    /// Nil unless every cluster with a decision in the partition has a snapshot.
     package func coverage(of partition: Int32, _ reader: JournalReader) -> Coverage? {
         var marks: [(cluster: ClusterID, mark: Mark)] = []
         var starts: [Offset] = []
         for (index, cluster) in reader.clusters.enumerated()
         where cluster.partition == partition && cluster.headOffset != nil {
-            guard let mark = newest[index], mark.isAcknowledged else { return nil }
+            guard let mark = newest[index] else { return nil }
             marks.append((cluster.state.id, mark))
             let isUnchanged =
                 mark.head == cluster.state.head && cluster.stopped == nil
