@@ -66,6 +66,8 @@ import Testing
             try await Self.appendLives(1500, to: log)
             await log.close()
             #expect(try await !scene.muster("nodes").out.contains("auto"))
+            #expect(try await !scene.muster("status").out.contains("auto700"))
+            #expect(try await scene.muster("node", "auto700").err.contains("muster why auto700"))
             let near = try await scene.muster("why", "auto700", "-o", "json").json()
             let whole = try await scene.muster("why", "auto700", "--all", "-o", "json").json()
             let answer = try #require(near["answer"] as? String)

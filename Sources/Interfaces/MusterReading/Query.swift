@@ -109,9 +109,12 @@ package struct Query {
 
     /// The error for a node that does not exist.
     package static func unknown(_ node: NodeID, in state: ClusterState) -> CommandError {
-        CommandError(
+        let story = CommandText("why", node.text, of: state.id).description
+        return CommandError(
             .notFound, "there is no node \"\(node.text)\" in cluster \"\(state.id.text)\"",
-            advice: "`\(CommandText("nodes", of: state.id).description)` lists the nodes")
+            advice: state.newestTombstone(of: node) == nil
+                ? "`\(CommandText("nodes", of: state.id).description)` lists the nodes"
+                : "it was removed and forgotten; `\(story)` tells its story")
     }
 
     private static func list(_ clusters: [ClusterState]) -> EscapedText {

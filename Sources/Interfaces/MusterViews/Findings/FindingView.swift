@@ -94,6 +94,9 @@ package struct FindingView: ResultObject {
         case .majorityLost: FindingCode.majorityLost.guide.risk
         case .writesRefused:
             "clients cannot write until the alarm of the engine has ended"
+        // The number of voters does not show that a group works now.
+        case .noSpareVoter(let groups) where !symptoms.contains { $0.code == .voterUnhealthy }:
+            "\(Messages.names(groups)) would not survive the failure of one more voter"
         case .noSpareVoter(let groups):
             "\(Messages.names(groups)) still \(groups.count == 1 ? "accepts" : "accept") writes, but would not survive one more failure"
         case .ofCause: finding.cause.wording.risk ?? cause.code.guide.risk

@@ -19,7 +19,9 @@ enum LogCommand {
         examples: [
             .init("log", "print all events"), .init("log -f", "print the last events and new ones"),
             .init("log --node n3 --since 1h", "print the decisions about n3 in the last hour"),
-            .init("log --event nodeRemoved --since 7d", "list the removed nodes of the last week"),
+            .init(
+                "log --event nodeRemoved --since 7d", "list the nodes that Muster removed last week"
+            ),
             .init(
                 "log --since 14:00 --until 14:30",
                 "print the events of half an hour of today, in UTC"),
@@ -179,6 +181,9 @@ enum LogCommand {
             }
             guard admits("\(event.kind)") else { return false }
             guard let node else { return true }
+            if case .group(.driftDetected(_, let appeared, let vanished, let changed)) = event {
+                return (appeared + vanished + changed).contains(node)
+            }
             if let subject = event.subject.node { return subject == node }
             return event.subject.group == nil && cause.kind == .request && cause.node == node
         }

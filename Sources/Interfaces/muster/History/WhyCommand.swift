@@ -173,7 +173,7 @@ private struct WhyPage: ResultObject {
     private var narrative: [String] {
         guard let episode, !isWhole else { return shown }
         let all = CommandText("why", subject.argument(in: state), options: ["--all"], of: cluster)
-        let limit = chain.rest == nil ? "" : "only the newest decisions were read; "
+        let limit = chain.rest == nil ? "" : "not all decisions were read; "
         var lines = [summary] + head.dropFirst() + [""]
         lines += episode.text
         lines.append("\(limit)`\(all)` shows all decisions in full")

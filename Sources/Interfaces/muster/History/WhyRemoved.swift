@@ -19,10 +19,16 @@ struct WhyRemoved {
         if state.isMember(node) || isComing { return nil }
         let stores = state.tombstones.filter { $0.value.node == node }
         guard let last = stores.max(by: { $0.value.at < $1.value.at })?.value else { return nil }
-        let isUp = state.nodes[node]?.liveness == .up
         return "\(node.text) was removed at \(Messages.moment(departure(before: last.at))) "
-            + reason(last)
-            + (isUp ? "; its agent still runs" : "")
+            + reason(last) + runningAgent
+    }
+
+    /// The end of the sentence; empty if no agent runs under the node's name.
+    private var runningAgent: String {
+        guard let known = state.nodes[node], known.liveness == .up else { return "" }
+        return state.tombstones[known.identity.store] == nil
+            ? "; an agent with that name now runs on another disk, and is not a member"
+            : "; its agent still runs"
     }
 
     /// When the node left its last group. Its change may have ended much later.

@@ -387,12 +387,13 @@ struct NodeSymptoms {
             .advising(advice).blocking([], by: refusal)
     }
 
-    /// The members that were removed without Muster within the last day. Those that have gone within one
+    /// The members that were removed without Muster within the last day, and are not forgotten. Those that have gone within one
     /// lease, as in a forced recovery, share a symptom.
     private var symptomsOfExternalRemovals: [Symptom] {
         let removals = state.tombstones.values.filter {
             $0.reason == .external && examined.now - $0.at < .seconds(24 * 3600)
-                && !state.isMember($0.node) && state.newestTombstone(of: $0.node) == $0
+                && state.nodes[$0.node] != nil && !state.isMember($0.node)
+                && state.newestTombstone(of: $0.node) == $0
         }
         var symptoms: [Symptom] = []
         for removal in removals.sorted(by: { $0.at < $1.at }) {
