@@ -95,7 +95,8 @@ struct DevTests {
         let at = try await muster("at", "now", "-o", "json").json()
         // These members follow from findings. Those need heartbeats, which the journal does not have.
         let ofFindings = [
-            "finding", "statusLabel", "condition", "groupLabels", "removalLabel", "reason",
+            "finding", "statusLabel", "condition", "conditionSince", "groupLabels", "removalLabel",
+            "reason",
             "reasonLabel",
         ]
         func recorded(in page: [String: Any]) throws -> NSArray {

@@ -37,6 +37,17 @@ import Testing
         #expect(try read(\.ending, in: ["accepting AMQP connection"]) == nil)
     }
 
+    @Test func `a crash matters only until the start has finished`() throws {
+        let start = [
+            "Starting RabbitMQ 3.10.8 on Erlang 25.2.3 [jit]", "    reason: {{badmatch,#{}},",
+            "             [{rabbit_queue_index,scan_queue_segments,3,",
+        ]
+        #expect(
+            try read(\.crashDuringStart, in: start)
+                == "badmatch rabbit_queue_index scan_queue_segments 3")
+        #expect(try read(\.crashDuringStart, in: start + ["Server startup complete"]) == nil)
+    }
+
     @Test func `the innermost error of the last start is the cause`() throws {
         let damage = try #require(try failure(in: Self.exception + Self.damagedFile))
         #expect(damage.words == "ra_log_wal, unknown_wal_file_format,<<0,0,0,0>>,0")

@@ -55,7 +55,12 @@ import Testing
         let snapshot = ClusterSnapshot(
             scene.world.state, scene.world.evidence, now: scene.world.now)
         #expect(try lastNode(in: snapshot)["finding"] == .text("serverDown"))
-        #expect(GroupView.all(snapshot).first?.resultValue?["troubleLabel"] == .text("no majority"))
+        let group = try #require(GroupView.all(snapshot).first?.resultValue)
+        #expect(group["troubleLabel"] == .text("no majority"))
+        #expect(group["workingSpare"] == .number(-1))
+        #expect(
+            NodeView.all(snapshot, nil).first?.resultValue?["groupLabels"]
+                == .texts(snapshot.state.groups.keys.map(\.text)))
     }
 
     @Test func `a stopped leader is shown neither as up nor as a leader`() throws {
@@ -72,6 +77,33 @@ import Testing
             #expect(node["condition"] == .text("server down"))
             #expect(node["groupLabels"] == .texts(snapshot.state.groups.keys.map(\.text)))
         }
+    }
+
+    @Test(arguments: [false, true])
+    func `a permit excuses only a stop that follows it`(hasFailedBefore: Bool) throws {
+        let steps: [IncidentStep] = [.permitToStop("n3"), "wait 20s", .stopServer(of: "n3")]
+        var scene = IncidentScene()
+        try scene.play(
+            ["\(IncidentScene.threeVoters)"] + (hasFailedBefore ? steps.reversed() : steps))
+        #expect(scene.problems == (hasFailedBefore ? ["serverDown n3"] : []))
+    }
+
+    @Test func `groups shows an alarm that blocks writes`() throws {
+        var scene = IncidentScene()
+        try scene.play([
+            "\(IncidentScene.threeVoters)", .report(NodeProblem(.noSpace, "full"), on: "n3"),
+        ])
+        let group = GroupView.all(ClusterSnapshot(scene.world.state)).first?.resultValue
+        #expect(group?["troubleLabel"] == .text("an alarm blocks writes"))
+    }
+
+    @Test func `a removal without a spare node shows its obstacle before its deadline`() throws {
+        var scene = IncidentScene()
+        try scene.play(["\(IncidentScene.placed)", "silence n3; wait 40s"])
+        let snapshot = ClusterSnapshot(
+            scene.world.state, scene.world.evidence, now: scene.world.now)
+        let removal = try #require(RemovalView.of(n3, in: snapshot)?.resultValue)
+        #expect(removal["phase"] == .text("waiting") && removal["obstacle"] != nil)
     }
 
     @Test func `the first line of why does not call a working server down`() throws {

@@ -182,7 +182,9 @@ package final class EtcdExecutor: Executor {
         guard let url = peerPorts.closedURL else {
             return NodeProblem(
                 .serverDown, group: options.group, silence,
-                advice: "start etcd; if it ends again, its log says why")
+                advice:
+                    "start etcd; if it ends again, its log says why. An error about its WAL or database, "
+                    + "or a panic about tocommit, means that its data is damaged or was set back")
         }
         return NodeProblem(
             .serverDown, group: options.group,

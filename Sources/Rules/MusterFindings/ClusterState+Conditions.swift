@@ -23,6 +23,11 @@ extension ClusterState {
             && membership(of: node) != .removed
     }
 
+    /// Whether an alarm of the engine keeps clients from writing.
+    package var refusesWrites: Bool {
+        nodes.contains { $0.value.problems.contains(where: \.refusesWrites) && isMember($0.key) }
+    }
+
     /// The nodes whose reports of protected groups count.
     var nodesWithValidInventory: [NodeState] {
         nodes.values.filter { $0.liveness == .up && tombstones[$0.identity.store] == nil }
@@ -66,6 +71,12 @@ extension ClusterState {
         }
     }
 
+    /// Whether the groups have dropped the node's lost disk, and Muster is about to start it on the new one.
+    func awaitsReplicasOfLostDisk(_ node: NodeID) -> Bool {
+        nodes[node]?.refused?.code == .storeChanged && waitsForFirstReplica(node)
+            && seats.all.contains { $0.node == node && isInProgress($0) }
+    }
+
     /// Whether a change is bringing the node in, and has so far made it only a learner.
     package func isJoiningWithoutVote(_ node: NodeID) -> Bool {
         let groups = groups(of: node)
@@ -94,6 +105,10 @@ extension GroupHealth {
         if code == .stale || code == .noLeader { health.refusalIfReportIsUnusable = nil }
         return health
     }
+}
+
+extension NodeProblem {
+    var refusesWrites: Bool { code == .noSpace || blocksWrites }
 }
 
 extension Wait {

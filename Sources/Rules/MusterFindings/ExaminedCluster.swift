@@ -103,8 +103,20 @@ struct ExaminedCluster {
         }
     }
 
-    /// `planned` if all these nodes are held, and `trouble` otherwise.
+    /// `planned` if a hold or permit explains the outage of all these nodes, and `trouble` otherwise.
     func severity(ofOutageOf nodes: [NodeID]) -> Symptom.Severity {
-        nodes.allSatisfy { state.isHeld($0, at: now) } ? .planned : .trouble
+        nodes.allSatisfy(isOutagePlanned) ? .planned : .trouble
+    }
+
+    /// A hold also excuses an earlier failure, because people ask for it to get time for the repair. A
+    /// permit only announces a stop.
+    func isOutagePlanned(_ node: NodeID) -> Bool {
+        guard state.isHeld(node, at: now) else { return false }
+        guard let nodeState = state.nodes[node], nodeState.ordinaryHold == nil,
+            let granted = nodeState.permits?.all.map(\.interval.since).min()
+        else { return true }
+        return !nodeState.problems.contains { problem in
+            problem.code.meansServerFailure && problem.since.map { $0 < granted } == true
+        }
     }
 }

@@ -12,7 +12,7 @@ package enum StartRisk: Equatable, Sendable {
     case reported(NodeProblem)
 
     /// Nil if the node's metadata cannot differ from that of the others.
-    init?(of node: NodeID, in state: ClusterState) {
+    package init?(of node: NodeID, in state: ClusterState) {
         guard state.protectedGroups(on: node).contains(where: \.canDiverge) else { return nil }
         let warning = state.nodes[node]?.problems.first { $0.preventsStart && $0.code.isTrouble }
         self = warning.map(Self.reported) ?? .possible

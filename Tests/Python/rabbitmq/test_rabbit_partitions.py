@@ -165,6 +165,7 @@ class PartitionTests(unittest.TestCase):
         advice = self.names("the broker does not run")
         self.assertIn("block its connections", advice)
         self.assertFalse(may_start(self.victim.environment()))
+        self.assertNotEqual(self.asks_to_stop(self.victim, "--dry-run").returncode, 0)
         pathlib.Path(re.search("`touch ([^`]+)`", advice)[1]).touch()
         self.assertTrue(may_start(self.victim.environment()))
         for broker in (self.first, self.second):

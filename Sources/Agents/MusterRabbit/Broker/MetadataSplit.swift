@@ -110,6 +110,14 @@ struct MetadataSplit: Sendable {
     func problem(of broker: NodeID, restart: String) -> NodeProblem? {
         guard hasToYield else { return warningAboutUnreached ?? warningAboutUnwatched }
         let isOpen = openBrokers.contains(broker)
+        if isOpen, unsharedQueues.isEmpty, !unreached.isEmpty {
+            return Self.problemOfPartition(
+                ". It still does not reach \(Self.list(unreached))",
+                advice:
+                    "leave the broker running, and repair the network between it and \(Self.list(unreached)). "
+                    + "This finding then shows the way to the restart that it needs. Only if the other machine is off, "
+                    + Self.closing(broker))
+        }
         if unsharedQueues.isEmpty {
             return isOpen
                 ? Self.problemOfPartition(
@@ -137,7 +145,9 @@ struct MetadataSplit: Sendable {
             .alarm,
             "the broker is cut off from \(Self.list(unreached)), which may not know its queues such as "
                 + "\(ownQueueNames.joined(separator: " ")). A restart would then delete these queues",
-            advice: "leave it running until it reaches the other brokers again"
+            advice:
+                "leave it running, and repair the network. If you have blocked its connections yourself, "
+                + "let consumers empty these queues, and then remove the block"
         ).preventingStart
     }
 

@@ -1,5 +1,6 @@
 internal import Glibc
 internal import MusterAgent
+internal import MusterModel
 
 /// The log file of a broker, which alone knows why a start has failed, and how the broker has ended.
 package struct BrokerLog: Sendable {
@@ -45,6 +46,19 @@ package struct BrokerLog: Sendable {
             return BootFailure(error: lines[reason...].prefix(2).joined(separator: " "))
         }
         return error.isEmpty ? nil : BootFailure(error: error)
+    }
+
+    /// The first crash of a process during a start that has not finished; nil if there is none. RabbitMQ may
+    /// wait for such a process for ever.
+    package var crashDuringStart: String? {
+        let lines = lastLines
+        guard let start = lines.lastIndex(where: Self.showsLaterStart),
+            lines[start].hasPrefix("Starting"),
+            let crash = lines[start...].firstIndex(where: { $0.hasPrefix("reason: {") })
+        else { return nil }
+        let reason = lines[crash...].prefix(2).joined().dropFirst("reason: ".count)
+        return reason.split(whereSeparator: "{}[]#, ".contains).joined(separator: " ").cut(
+            toBytes: 200)
     }
 
     private var lastLines: [String] {

@@ -77,7 +77,7 @@ final class SplitMemory: Sendable {
             advice:
                 "its next start deletes these queues if it reaches those brokers. To save their messages, first block "
                 + "its connections to the other brokers. Then allow one start with `touch \(folder.path)/muster-start`, "
-                + "restart it, and let consumers empty the queues"
+                + "restart it, and let consumers empty the queues. Finally remove the block, and follow the next finding"
         ).preventingStart
     }
 

@@ -45,6 +45,12 @@ struct UnseenBroker {
         options.security.map { "; also check --rabbitmq-tls, now \($0)" } ?? ""
     }
 
+    private var renewal: String {
+        "keep the broker stopped, and move the folder \(options.disk.brokerFolder) to another place. Muster then starts "
+            + "it empty, and it copies its quorum queues from the others. If it had the only copy of a queue, such as a "
+            + "classic one, Muster reports that and waits for you"
+    }
+
     private func problemOfAbsence(_ why: String) -> NodeProblem {
         let text = "\(Self.absence): \(why)"
         guard isKnown else {
@@ -72,7 +78,7 @@ struct UnseenBroker {
         return switch options.disk.log.ending {
         case .orderly:
             NodeProblem(
-                .serverDown, "\(Self.absence): its log shows that it was told to stop",
+                .serverDown, "\(Self.absence), and its log ends with an orderly stop",
                 advice: advice)
         case .sudden:
             NodeProblem(
@@ -86,10 +92,6 @@ struct UnseenBroker {
     /// It stays the same while a service manager repeats the start, so that the finding keeps its beginning.
     private var problemOfFailedStart: NodeProblem {
         let (text, log) = ("\(Self.absence), and its last start has failed", options.disk.log)
-        let renewal =
-            "keep the broker stopped, and move the folder \(options.disk.brokerFolder) to another place. Muster then starts "
-            + "it empty, and it copies its quorum queues from the others. If it had the only copy of a queue, such as a "
-            + "classic one, Muster reports that and waits for you"
         guard let failure = log.bootFailure else {
             return NodeProblem(
                 .serverDown, "\(text) or was interrupted",
@@ -149,11 +151,7 @@ struct UnseenBroker {
             record.liveness == .up && !record.problems.contains(where: \.code.meansServerFailure)
         }
         if absent.isEmpty || isAnyWorking {
-            if start == .failed { return problemOfFailedStart }
-            guard start == .slow else { return NodeProblem(.serverDown, why, advice: "wait") }
-            return NodeProblem(
-                .serverDown, "\(why), after more than two minutes",
-                advice: "if the broker's log shows no progress, restart it")
+            return start == .failed ? problemOfFailedStart : problemOfRunningStart(why)
         }
         let awaited = absent.prefix(8).map(\.node)
         var problem = NodeProblem(
@@ -165,6 +163,26 @@ struct UnseenBroker {
         )
         problem.awaited = awaited
         return problem
+    }
+
+    private func problemOfRunningStart(_ why: String) -> NodeProblem {
+        let (log, crash) = (options.disk.log.path, options.disk.log.crashDuringStart)
+        let text =
+            why + (start == .slow ? ", after more than two minutes" : "")
+            + (crash.map { ", and one of its processes has crashed meanwhile (\($0))" } ?? "")
+        if start == .slow {
+            return NodeProblem(
+                .serverDown, text,
+                advice:
+                    "if the broker's log shows no progress, restart it; only if its data is damaged, \(renewal)"
+            )
+        }
+        let advice =
+            crash == nil
+            ? "wait for up to two minutes; the broker's log shows its progress"
+            : "the start may hang on that error, as with a damaged file. If \(log) shows no progress after it, stop the "
+                + "broker, and repair what the error names before the next start"
+        return NodeProblem(.serverDown, text, advice: advice)
     }
 
     /// The process can outlast a failed start, and a service manager then sees nothing to start.

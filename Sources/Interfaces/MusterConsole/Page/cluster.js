@@ -76,7 +76,7 @@ export function node(name, id) {
     },
     render() {
       const facts = [
-        ['Status', [data.condition, data.statusSince && [' since ', at(data.statusSince)]]], ['Role', data.role],
+        ['Status', [data.condition, data.conditionSince && [' since ', at(data.conditionSince)]]], ['Role', data.role],
         ['Address', data.address], ['Zone', data.zone], ['Started', data.started && ago(data.started)], ['Start', data.start],
         ['Held until', data.heldUntil && at(data.heldUntil)], ['Disk', data.store && h('code', null, data.store)],
         ['Removed', data.tombstone && [removedBecause[data.tombstone.reason] ?? data.tombstone.reason, ', ', at(data.tombstone.at)]],
@@ -85,7 +85,7 @@ export function node(name, id) {
       ].filter(([, value]) => value);
       const columns = ['Group', 'Role', 'Server', 'Healthy', 'Behind', 'Data'];
       return [
-        heading(name, null, id, badge(data.membership, ''), badge(data.condition, {'server down': 'bad', up: 'good', suspect: 'warning', 'agent silent': 'warning', stopping: 'warning', down: 'bad'}[data.condition])),
+        heading(name, null, id, badge(data.membership, ''), badge(data.condition, {'server down': 'bad', 'no data': 'bad', up: 'good', suspect: 'warning', 'agent silent': 'warning', stopping: 'warning', down: 'bad'}[data.condition])),
         findings(data.findings),
         h('div.split', null,
           h('div', null,

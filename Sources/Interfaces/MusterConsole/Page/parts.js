@@ -87,7 +87,7 @@ export function matrix(cluster, nodes, groups, isPast = false) {
   // With few groups there is space for more columns about the nodes.
   const isWide = columns.length <= 6;
   const state = node => node.membership === 'removed' ? 'removed' : !isPast && node.statusLabel === 'down' ? 'down' : null;
-  const more = [['Status', node => node.condition], ['Since', node => node.statusSince && (isPast ? at : ago)(node.statusSince)],
+  const more = [['Status', node => node.condition], ['Since', node => node.conditionSince && (isPast ? at : ago)(node.conditionSince)],
     ['Address', node => node.address], ['Zone', node => node.zone]].filter(([, value]) => isWide && rows.some(value));
   const row = node => h('tr', {'data-key': node.node, class: state(node)},
     h('th', {scope: 'row', title: node.address || null}, h('a', {href: view(cluster, 'node', node.node)}, node.node), h('small', null, describe(node))),

@@ -43,7 +43,7 @@ struct DownMemberWords {
         case nil: return start
         case .possible:
             return context.unlessPlanned(
-                "if clients have used \(node) while it was cut off, its next start deletes what they have created there; in that case, \(rescue)"
+                "skip this step unless a partition came first: if clients have used \(node) while it was cut off, its next start deletes what they have created there; in that case, \(rescue)"
             ) + start
         case .reported(let problem):
             let warning: Remedy =

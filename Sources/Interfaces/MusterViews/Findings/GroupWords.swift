@@ -159,6 +159,18 @@ struct GroupWords {
         return sentences.isEmpty ? nil : sentences.joined(separator: "; ")
     }
 
+    /// An agent needs some seconds to tell a broken link from a stopped server.
+    private var checksOfLinks: [Remedy] {
+        guard let evidence = context.snapshot.evidence,
+            let leader = context.state.groups[group]?.leader
+        else { return [] }
+        return context.symptom.nodes.compactMap { node in
+            guard case .outOfContact? = VoterTrouble(of: node, in: group, context.state, evidence)
+            else { return nil }
+            return .guess("if it runs, check the network between \(node) and the leader \(leader)")
+        }
+    }
+
     private var checksOfLag: [Remedy] {
         guard let evidence = context.snapshot.evidence else { return [] }
         let lagging = context.symptom.nodes.filter {
@@ -233,6 +245,7 @@ struct GroupWords {
             "has \(health.healthy.count) of \(health.voters.count) voters healthy (unhealthy: \(context.symptom.nodes.spaced)); "
                 + consequence,
             warnings.map(\.asUrgent) + (isEachStopped ? starts : context.serverChecks) + checksOfLag
+                + checksOfLinks
                 + context.requests + [dryRun].compactMap(\.self),
             detail: troubles)
     }

@@ -33,15 +33,26 @@ package struct NodeFindings {
         }
     }
 
-    /// Whether the node's agent reports a stopped or hanging server, or a group has lost its majority without it.
-    func hasFailedServer(on node: NodeID) -> Bool {
-        all.lazy.flatMap(\.symptoms).contains { symptom in
+    /// The symptom that shows the node's server as stopped or hanging; nil if there is none.
+    func serverFailure(on node: NodeID) -> Symptom? {
+        all.lazy.flatMap(\.symptoms).first { symptom in
             guard symptom.nodes.contains(node) else { return false }
             if case .group(_, .tooFewRunning(_, let away)) = symptom.condition {
                 return away.contains(.stopped(node))
             }
             return [.serverDown, .serverSilent].contains(symptom.reportedProblem?.code)
         }
+    }
+
+    /// The groups without a majority. They have no leader, whatever the journal has last recorded.
+    var lostGroups: Set<GroupID> {
+        Set(
+            all.flatMap(\.symptoms).flatMap { symptom -> [GroupID] in
+                switch symptom.condition {
+                case .group(_, .tooFewRunning), .group(_, .noElection): symptom.groups
+                default: []
+                }
+            })
     }
 
     /// Whether the journal records anything unusual about a node. Findings need the recent reports of

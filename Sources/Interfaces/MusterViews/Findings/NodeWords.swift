@@ -150,14 +150,17 @@ struct NodeWords {
     private func permitted(_ permit: Permit) -> Wording {
         let (words, owner) = (PermitWords(of: node), permit.interval.principal.text)
         let finish = Remedy(
-            "when the work on \(node) is done, \(owner) runs",
+            permit.ending == .finished
+                ? "when the work on \(node) is done, \(owner) runs"
+                : "Muster can miss the restart of a server that hung or was down. If \(node) has restarted and this stays, \(owner) runs",
             words.finish(permit, of: context.named))
         let release = Remedy(
             "if \(owner) will not stop \(node) any more, run",
             words.release(permit, of: context.named))
         return Wording(
             "node \(node) is held: " + words.standing(permit),
-            (permit.ending == .finished && permit.finish == nil ? [finish] : []) + [release],
+            permit.finish != nil
+                ? [release] : permit.ending == .finished ? [finish, release] : [release, finish],
             detail:
                 "\(owner) may stop \(node) at any moment. So Muster does not count on it, even while its server runs, and may refuse other stops and changes"
         )

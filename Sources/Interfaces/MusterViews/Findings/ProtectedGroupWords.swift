@@ -63,7 +63,9 @@ struct ProtectedGroupWords {
     /// The end of a sentence; empty if all groups have other copies.
     private func onlyCopies(on node: NodeID, among groups: [ProtectedGroups]) -> String {
         let single = groups.filter { $0.copies + $0.behind == [node] }
-        return single.isEmpty ? "" : ". It has the only copy of \(single.named)"
+        return single.isEmpty
+            ? ""
+            : ". It has the only copy of \(single.named), which Muster gives up only at your request"
     }
 
     /// The step that keeps the data stands before the request that gives it up.

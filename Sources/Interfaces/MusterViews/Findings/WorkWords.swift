@@ -138,7 +138,8 @@ struct WorkWords {
         case .change(let node), .proposals(let node):
             var kind = state.changes[node]?.kind
             if case .repeats(let series) = work.kind { kind = series.aim.kind }
-            return kind.map { "the \(Messages.noun($0)) of \(node.text)" } ?? "node \(node.text)"
+            return kind.map { "the \(Messages.noun($0)) of \(node.text)" }
+                ?? "Muster's work on \(node.text)"
         case .seat(let node, let group):
             guard let seat = state.seats[node, group] else { return node.text }
             return "\(Messages.wish(seat))\(group.map { " \($0.text)" } ?? ""), but "

@@ -143,10 +143,10 @@ package enum Messages {
     }
 
     /// A node's groups: `g1* g2 g3(learner)`. A star marks those that it leads.
-    package static func standing(_ record: MemberRecord, marksLeader: Bool = true) -> [String] {
+    package static func standing(_ record: MemberRecord) -> [String] {
         record.groups.map { entry in
             var text = entry.group.text
-            if entry.leader, marksLeader { text += "*" }
+            if entry.leader { text += "*" }
             switch (entry.role, entry.sync) {
             case (.learner, _): text += "(learner)"
             case (.voter, _): break

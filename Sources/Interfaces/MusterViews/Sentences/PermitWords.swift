@@ -21,6 +21,10 @@ package struct PermitWords {
             parts.append(
                 "its server is not seen running now, so its next start does not end the permit; if you "
                     + "only start it, run `\(command("finish", permit))` afterwards")
+        } else if permit.ending == .back, grant.run?.serverStart == nil, grant.run?.process == nil {
+            parts.append(
+                "its server does not tell when it has started, so Muster can miss a quick restart; "
+                    + "if the permit stays after that, run `\(command("finish", permit))`")
         }
         if !grant.harms.isEmpty { parts.append(grant.harms.sentence) }
         parts.append(

@@ -43,6 +43,8 @@ struct Narrator {
     private func happenings(_ event: ClusterEvent) -> [Happening] {
         guard case .node(let node) = scope.subject else { return [] }
         switch event {
+        // The node is heard from another disk, so Muster is not cut off from it.
+        case .frozen where open.contains(.conflict(node)): return []
         case .frozen(let silent) where silent.contains(node):
             return [.origin, .opens(.silence(node)), verbatim(.cluster(event))]
         case .frozen, .thawed, .blinded, .sighted, .paused, .resumed:

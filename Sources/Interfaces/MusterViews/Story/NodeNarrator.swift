@@ -27,15 +27,7 @@ struct NodeNarrator {
             [.sequel, .opens(.outside(node)), verbatim]
         case .logAccepted(let node), .strayEnded(let node, _), .strayAccepted(let node, _):
             [.closes(.outside(node)), verbatim]
-        case .identityConflict(let node, _):
-            [
-                .sequel, .opens(.conflict(node)),
-                .tells(
-                    .init(
-                        start:
-                            "\(node) reported from another disk or process, so Muster first waited to see whether two machines use its name",
-                        refusal: .identityConflict)),
-            ]
+        case .identityConflict(let node, let refusal): conflict(of: node, refusal)
         case .conflictEnded(let node): [.closes(.conflict(node)), verbatim]
         case .drained(let node, let person, _):
             [
@@ -84,7 +76,29 @@ struct NodeNarrator {
         return [.origin, isNew ? .opens(.outside(node)) : .closes(.outside(node))] + ended + told
     }
 
+    private func conflict(of node: NodeID, _ refusal: Refusal) -> [Happening] {
+        // The refusal names a process only if that process has the node's own disk.
+        let source =
+            context.scope.announcement(behind: context.decision).map { "\($0.boot)" }
+                == refusal.text
+            ? "an earlier copy of its disk, as on a machine that was cloned or set back to a snapshot"
+            : "another disk or process"
+        let sentence =
+            "\(node) reported from \(source), so Muster first waited to see whether two machines use its name"
+        return [
+            .sequel, .opens(.conflict(node)),
+            .tells(.init(start: sentence, refusal: .identityConflict)),
+        ]
+    }
+
     private func refused(_ node: NodeID, _ refusal: Refusal) -> [Happening] {
+        // A founder looks like a stranger until a leader has reported the members.
+        let scope = context.scope
+        if refusal.code == .notListed, scope.isComplete, scope.members.isEmpty,
+            scope.present.isMember(node)
+        {
+            return []
+        }
         let isToldAsWait = context.decision.events.contains {
             if case .removal(.blocked(node, _, _)) = $0 { true } else { false }
         }

@@ -131,6 +131,12 @@ struct StoryScope {
         return request
     }
 
+    /// The start of a node that caused the decision; nil if none did.
+    func announcement(behind decision: Decision) -> NodeUp? {
+        guard case .fact(.nodeUp(let up)) = input(of: decision)?.content else { return nil }
+        return up
+    }
+
     /// What an agent said about the failure that caused the decision; nil if it said nothing.
     func agentWords(behind decision: Decision) -> String? {
         guard case .fact(.commandFailed(let report, _)) = input(of: decision)?.content else {

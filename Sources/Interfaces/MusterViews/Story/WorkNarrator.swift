@@ -130,6 +130,12 @@ struct WorkNarrator {
             let isRequest = context.scope.request(behind: context.decision) != nil
             return found + (isRequest ? [.says("\(context.person) asked again for \(name)")] : [])
         }
+        // A requested join begins a second time when its disk has been cleared.
+        if change.kind == .join, change.reason == .request,
+            context.scope.request(behind: context.decision) == nil
+        {
+            return found + [.says("\(name) went on with the new disk")]
+        }
         if change.reason == .silence { found += proofOfSilence(of: change.node, proofs) }
         return found + [
             .says("\(name) began, because \(Messages.reason(change))" + context.givenReason)

@@ -11,12 +11,15 @@ package struct GroupView: ResultObject {
     package let group: GroupState
     /// Nil for a past state.
     package let health: GroupHealth?
+    var refusesWrites = false
 
     /// All groups, in order.
     package static func all(_ snapshot: ClusterSnapshot) -> [GroupView] {
-        snapshot.state.groups.map { id, group in
+        let refusesWrites = snapshot.state.refusesWrites
+        return snapshot.state.groups.map { id, group in
             GroupView(
-                state: snapshot.state, id: id, group: group, health: snapshot.provable(of: id))
+                state: snapshot.state, id: id, group: group, health: snapshot.provable(of: id),
+                refusesWrites: refusesWrites)
         }
     }
 
@@ -29,6 +32,13 @@ package struct GroupView: ResultObject {
     /// The health with the voters that work while their agents are silent. A held voter may stop at any
     /// moment, so it is not added.
     private var working: GroupHealth? {
+        // Without a leader no voter is proved healthy, but those that run need no repair.
+        if var health = known, health.condition == .lost,
+            health.runningVoters.count < health.majoritySize
+        {
+            health.healthy = health.runningVoters
+            return health
+        }
         guard var health = known, let participating = health.countingParticipatingVoters?.healthy
         else {
             return known
@@ -51,7 +61,11 @@ package struct GroupView: ResultObject {
     /// A missing report does not show that the leader is gone: its agent may be away.
     private var troubleLabel: String? {
         if health?.condition == .lost { return "no majority" }
-        guard let code = health?.refusalIfReportIsUnusable?.code else { return nil }
+        if refusesWrites { return "an alarm blocks writes" }
+        guard let code = health?.refusalIfReportIsUnusable?.code else {
+            let held = group.voters.filter { state.isHeld($0, at: state.at) }
+            return held.isEmpty ? nil : "held: \(held.spaced)"
+        }
         return code == .noLeader ? "no report from its leader" : code.rawValue
     }
 

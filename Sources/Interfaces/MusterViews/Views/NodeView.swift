@@ -16,7 +16,8 @@ package struct NodeView: ResultObject {
     /// The findings whose cause lies on this node, the worst first.
     package let findings: [FindingView]
     private let isOnlyAgentSilent: Bool
-    private let hasFailedServer: Bool
+    private let serverFailure: Symptom?
+    private let lostGroups: Set<GroupID>
     /// Nil if the node is not being removed.
     package private(set) var removal: RemovalView?
 
@@ -36,7 +37,8 @@ package struct NodeView: ResultObject {
         groups = record.groups.map { NodeGroupView($0, of: id, heard) }
         self.findings = findings.about([id])
         isOnlyAgentSilent = findings.isOnlyAgentSilent(on: id)
-        hasFailedServer = findings.hasFailedServer(on: id)
+        serverFailure = findings.serverFailure(on: id)
+        lostGroups = findings.lostGroups
         removal = RemovalView(ClusterSnapshot(state), id)
     }
 
@@ -63,8 +65,24 @@ package struct NodeView: ResultObject {
 
     /// The journal keeps a failed leader until another one is elected.
     private var groupLabels: [String] {
-        record.membership == .removed
-            ? [] : Messages.standing(record, marksLeader: !hasFailedServer)
+        if record.membership == .removed { return [] }
+        var record = record
+        for index in record.groups.indices
+        where serverFailure != nil || lostGroups.contains(record.groups[index].group) {
+            record.groups[index].leader = false
+        }
+        return Messages.standing(record)
+    }
+
+    /// An agent that runs does not make its node work.
+    private var condition: (label: String, since: Timestamp?) {
+        if statusLabel == "up" {
+            if let loss = findings.first(where: { $0.cause.code == .diskLost }), node.blank {
+                return ("no data", loss.cause.since)
+            }
+            if let serverFailure { return ("server down", serverFailure.since) }
+        }
+        return (statusLabel, ifHeard(record.livenessSince))
     }
 
     private func ifHeard<Value>(_ value: Value) -> Value? {
@@ -87,15 +105,18 @@ package struct NodeView: ResultObject {
             .hidden
         ) { $0.statusLabel },
         .init(
-            "condition", "the same, or server down: only the node's agent runs", title: "status",
+            "condition", "the same, or server down or no data if only the node's agent works",
+            title: "status",
             tones: [
                 "up": .good, "suspect": .warning, "agent silent": .warning, "stopping": .warning,
-                "down": .bad, "server down": .bad,
+                "down": .bad, "server down": .bad, "no data": .bad,
             ]
-        ) { $0.hasFailedServer && $0.statusLabel == "up" ? "server down" : $0.statusLabel },
+        ) { $0.condition.label },
+        .init("conditionSince", "the start of this condition", title: "since", minor: 2) {
+            $0.condition.since
+        },
         .init(
-            "statusSince", "the start of this status; absent: no heartbeat was received",
-            title: "since", minor: 2
+            "statusSince", "the start of the status; absent: no heartbeat was received", .hidden
         ) {
             $0.ifHeard($0.record.livenessSince)
         },
@@ -114,7 +135,7 @@ package struct NodeView: ResultObject {
         },
         .init(
             "problem", "the most important problem that its agent reports",
-            tones: NodeProblem.tones, minor: 4
+            tones: NodeProblem.tones, labels: ["other": "remark"], minor: 4
         ) { $0.record.problems.present.first?.code },
         .init("problems", "the problems that its agent reports", .hidden) { $0.record.problems },
         .init("removal", "the state of the pending removal; absent: none", .hidden) {

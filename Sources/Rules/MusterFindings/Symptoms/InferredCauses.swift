@@ -125,7 +125,8 @@ struct InferredCauses {
     private func symptomOfLostData(of nodeState: NodeState) -> Symptom? {
         let node = nodeState.identity.node
         guard nodeState.liveness == .up,
-            state.mustRejoinAsNewMember(nodeState) || state.waitsToRejoin(node),
+            state.mustRejoinAsNewMember(nodeState) || state.waitsToRejoin(node)
+                || state.awaitsReplicasOfLostDisk(node),
             state.refusalIfWrongData(of: node) == nil,
             examined.advice(on: .disk(node)).isEmpty
         else { return nil }

@@ -90,9 +90,7 @@ struct ReportedSymptoms {
             explainsStoppedVoter(problem, on: $0) || preventsJoin(problem, of: $0)
         }
         let code = keepsServersDown ? .serverDown : Self.findingCode(of: problem)
-        let refusesWrites =
-            (problem.code == .noSpace || problem.blocksWrites)
-            && nodes.contains { state.isMember($0) }
+        let refusesWrites = problem.refusesWrites && nodes.contains { state.isMember($0) }
         let severity: Symptom.Severity =
             switch code {
             // A hold excuses a stop, but not a voter that fails to start with its server.
@@ -226,7 +224,7 @@ struct ReportedSymptoms {
         let mustMatchExactly = isFreeText || problem.mentions(node) || problem.text.contains("://")
         let isPlanned =
             [.serverDown, .serverSilent, .unobserved].contains(problem.code)
-            && state.isHeld(node, at: examined.now)
+            && examined.isOutagePlanned(node)
         let flags = [problem.preventsStart, problem.followsRemoval, isPlanned]
         let parts: [String] = [
             problem.code.rawValue, problem.group?.text ?? "", problem.addressChange?.rawValue ?? "",

@@ -105,7 +105,7 @@ struct WorkSymptoms {
 
     private func symptomIfRemovalNeedsSuccessor(of node: NodeID) -> Symptom? {
         guard case .removalDelay? = examined.verdicts[.removal(node)].wait?.reason,
-            state.policy?.removesSilentNodes == true, !state.allocation.movesReplicasIndividually
+            state.policy?.removesSilentNodes == true
         else { return nil }
         let remedies = state.requestOrRemedies(
             for: Advice(.remove(node: node), to: "remove it"), evidence: examined.evidence,
