@@ -61,6 +61,12 @@ import Testing
         #expect(!"\(lines)".contains("join"))
     }
 
+    @Test func `a new disk under a removed name is not taken for the old node`() async throws {
+        let script = Self.four + "silence n4\nwait 20m\ndisk n4\nwait 10s"
+        let page = try await ScriptedLog.result("why", "n4", after: script)
+        #expect("\(try #require(page["summary"]))".contains("now runs on another disk"))
+    }
+
     @Test func `a new problem does not continue the story of an earlier one`() async throws {
         let script =
             "trouble n3 diskFull\nwait 20s\ntrouble n3 over\nwait 1m\ntrouble n3 serverDown\nwait 5s"

@@ -99,7 +99,7 @@ import Testing
 
     @Test func `a removal without a spare node shows its obstacle before its deadline`() throws {
         var scene = IncidentScene()
-        try scene.play(["\(IncidentScene.placed)", "silence n3; wait 40s"])
+        try scene.play(["\(IncidentScene.placed)", .stream(on: "n3"), "silence n3; wait 40s"])
         let snapshot = ClusterSnapshot(
             scene.world.state, scene.world.evidence, now: scene.world.now)
         let removal = try #require(RemovalView.of(n3, in: snapshot)?.resultValue)

@@ -209,6 +209,15 @@ class HealthTests(unittest.TestCase):
             it.etcd.control("member", "update", f"{member['ID']:x}", f"--peer-urls={first.peer}")
             wait_for("only the stop is left", lambda: "peer port" not in json.dumps(it.ask("node", learner.name)["problems"]))
 
+    def test_the_log_of_a_node_has_its_removal_by_hand(self) -> None:
+        with world() as it:
+            victim = next(each for each in it.etcd.servers if each is not it.etcd.leader())
+            victim.kill()
+            wait_for("the dead server is a problem", lambda: "no etcd answers" in it.problems)
+            members = json.loads(it.etcd.control("member", "list", "-w", "json"))["members"]
+            it.etcd.control("member", "remove", next(f"{each['ID']:x}" for each in members if each["name"] == victim.name))
+            wait_for("the log has the removal", lambda: "driftDetected" in it.run("log", "--node", victim.name, "-o", "jsonl").stdout)
+
     def test_a_crashed_server_is_reported_and_silent_agents_are_no_loss(self) -> None:
         with world() as it:
             wait_for("no alert fires", lambda: not alerts(it.metrics))

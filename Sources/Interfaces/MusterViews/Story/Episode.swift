@@ -148,7 +148,7 @@ struct Episode {
             middle = " waited " + Messages.length(longest)
         } else if !draft.groups.isEmpty {
             middle = " " + Messages.names(draft.groups.sorted())
-        } else if draft.count > 1 {
+        } else if draft.count > 1, !draft.statement.isState {
             middle = " (\(draft.count) times, last at \(Messages.moment(draft.latest)))"
         }
         return CausalLine(

@@ -54,6 +54,8 @@ enum Happening {
         var at: Timestamp?
         /// Whether it tells a result. For several groups, that is reached with the last one.
         var isResult = false
+        /// Whether it tells a lasting state. Its repetition is then no second event.
+        var isState = false
 
         /// Whether both say the same, apart from the group and the numbers of a refusal.
         func isLike(_ other: Statement) -> Bool {

@@ -166,7 +166,10 @@ struct NodeNarrator {
             let texts = [worst, fullDisk].compactMap { $0?.text }
             return [
                 .trouble, .opens(.problem(node)),
-                .says("the agent of \(node) reported: \(texts.joined(separator: "; "))"),
+                .tells(
+                    .init(
+                        start: "the agent of \(node) reported: \(texts.joined(separator: "; "))",
+                        isState: true)),
             ]
         }
         guard context.open.contains(.problem(node)) else { return [] }

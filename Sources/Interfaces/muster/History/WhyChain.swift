@@ -12,7 +12,7 @@ import MusterWire
 struct WhyChain {
     let decisions: [WhyDecision]
     /// Everything that was read to find them, oldest first.
-    let read: [HistoryEntry]
+    var read: [HistoryEntry]
     /// A note about omitted decisions.
     var rest: String?
 
@@ -108,10 +108,12 @@ private struct WhySearch {
         let others = related + state.trail.sequences
         let first = SequenceNumber(1)
         let oldest = isWhole ? first : trail.first ?? others.first ?? first
-        let found =
-            isWhole
-            ? try await walk.decisions(from: oldest)
-            : try await walk.decisions(numbered: Set(trail + others).filter { $0 >= oldest })
+        let listed = Set(trail + others).filter { $0 >= oldest }
+        // A story with gaps cannot tell where its episode begins, so a short journal is read in any case.
+        let read =
+            isWhole || WhyChain.isSmall([], state)
+            ? try await walk.decisions(from: first) : try await walk.decisions(numbered: listed)
+        let found = isWhole ? read : read.filter { listed.contains($0.sequence) }
         let freezes = node.map { Self.freezes(found, $0) } ?? []
         let kept = found.filter { concerns($0) || freezes.contains($0.sequence) }
         if kept.isEmpty {
@@ -128,6 +130,7 @@ private struct WhySearch {
         }
         var chain = try await chain(
             kept, of: found, about: node, WhyOutcomes(found), from: oldest)
+        chain.read = read
         if !isWhole && trail.count == Trail.countMax {
             chain.rest = "(older decisions are omitted; see --all)"
         }

@@ -51,6 +51,11 @@ extension ClusterState {
         return advice(on: refusal, refusedRequest: wantedRequest, evidence: evidence, at: moment)
     }
 
+    /// Why a manager would refuse the request now; nil if it would accept it.
+    package func refusal(of request: Advice, evidence: Evidence, at moment: Timestamp) -> Refusal? {
+        Adviser(self, evidence, at: moment).refusal(of: request)
+    }
+
     /// The request that makes a node rejoin as a new member, with its disk cleared if necessary.
     func adviceToReplaceDisk(of node: NodeID) -> Advice {
         let isEmpty = nodes[node].map { $0.blank && mustRejoinAsNewMember($0) } ?? false

@@ -107,12 +107,14 @@ struct WorkSymptoms {
         guard case .removalDelay? = examined.verdicts[.removal(node)].wait?.reason,
             state.policy?.removesSilentNodes == true
         else { return nil }
-        let remedies = state.requestOrRemedies(
-            for: Advice(.remove(node: node), to: "remove it"), evidence: examined.evidence,
-            at: examined.healthTime)
-        guard !remedies.isEmpty, remedies.allSatisfy({ $0.overrides.contains(.belowFloor) }) else {
-            return nil
-        }
+        let (request, evidence, time) = (
+            Advice(.remove(node: node), to: "remove it"), examined.evidence, examined.healthTime
+        )
+        guard let refusal = state.refusal(of: request, evidence: evidence, at: time),
+            refusal.code == .floor,
+            state.advice(on: refusal, refusedRequest: request, evidence: evidence, at: time)
+                .allSatisfy({ $0.overrides.contains(.belowFloor) })
+        else { return nil }
         return Symptom(.removalBlocked, .work(.removalNeedsSuccessor(node)), .notice, nodes: [node])
             .blocking([.removal(node)], by: nil)
     }
