@@ -88,6 +88,22 @@ import Testing
         #expect(scene.problems == (hasFailedBefore ? ["serverDown n3"] : []))
     }
 
+    @Test func `servers that wait for a dead machine are no second finding, and get no start`()
+        throws
+    {
+        let starting = NodeProblem(.serverDown, "it starts", advice: "wait")
+        var waiting = NodeProblem(.serverDown, "it starts, and waits", advice: "leave it running")
+        waiting.awaited = [n3]
+        var scene = IncidentScene()
+        try scene.play([
+            "\(IncidentScene.threeVoters)", "silence n3; server n1 off; server n2 off",
+            .report(starting, waiting, on: "n1", "n2"), "wait 40s",
+        ])
+        #expect(
+            scene.problems == ["memberDown n3"] && !scene.text.contains("start n1"), "\(scene.text)"
+        )
+    }
+
     @Test func `groups shows an alarm that blocks writes`() throws {
         var scene = IncidentScene()
         try scene.play([

@@ -64,9 +64,9 @@ extension EtcdExecutor {
             "etcd does not answer, because it runs on the data of another cluster, as after a restore: "
                 + "its cluster ID is \(String(running[0].cluster, radix: 16)), not \(String(known, radix: 16))",
             advice:
-                "to restore the whole cluster, restore the same snapshot on the other members too; to repair only "
-                + "this member while the others work, stop this etcd and move its folder \"member\" out of the data directory, so that it can "
-                + "join with their data")
+                "to repair only this member while the others work, stop this etcd and move its folder \"member\" out of the data "
+                + "directory; Muster can then start it with their data. Only to set the whole cluster back, restore the same "
+                + "snapshot on the other members too")
     }
 
     // MARK: What changes slowly

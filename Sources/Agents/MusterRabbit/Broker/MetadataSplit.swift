@@ -146,8 +146,8 @@ struct MetadataSplit: Sendable {
             "the broker is cut off from \(Self.list(unreached)), which may not know its queues such as "
                 + "\(ownQueueNames.joined(separator: " ")). A restart would then delete these queues",
             advice:
-                "leave it running, and repair the network. If you have blocked its connections yourself, "
-                + "let consumers empty these queues, and then remove the block"
+                "leave it running, let consumers empty these queues, and repair the network or remove your block. "
+                + "RabbitMQ then still needs a restart on the smaller side, for which the next finding has the steps"
         ).preventingStart
     }
 

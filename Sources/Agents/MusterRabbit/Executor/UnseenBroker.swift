@@ -180,8 +180,10 @@ struct UnseenBroker {
         let advice =
             crash == nil
             ? "wait for up to two minutes; the broker's log shows its progress"
-            : "the start may hang on that error, as with a damaged file. If \(log) shows no progress after it, stop the "
-                + "broker, and repair what the error names before the next start"
+            : "if \(log) shows no progress after that error, the start hangs. Stop the broker, and delete nothing: "
+                + "the damaged file need not be the one in the error. A crash can leave small files empty, which "
+                + "`find \(options.disk.brokerFolder)/msg_stores -type f -empty` lists. Compare them with a working broker's "
+                + "or a backup, and repair them before the next start"
         return NodeProblem(.serverDown, text, advice: advice)
     }
 

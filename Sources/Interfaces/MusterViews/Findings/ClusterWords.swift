@@ -68,6 +68,7 @@ struct ClusterWords {
                 [
                     "check these machines, and start the agents and servers that do not run",
                     "if the agents run, check that they reach Muster's log",
+                    "if a machine is lost for good, bring the other agents back first. Its own finding then shows how to replace it, and you can repeat a request that was refused meanwhile",
                 ],
                 detail: nodes.contains { context.state.nodes[$0]?.liveness == .up }
                     ? "an agent is Muster's process beside a server; the servers may still work. No manager has recorded the silence yet. Managers and agents can be started in any order"
@@ -75,7 +76,10 @@ struct ClusterWords {
         case .partition(let links):
             Wording(
                 "the network is partitioned: \(Self.words(links)), although the servers run",
-                ["check the routes, the firewalls and the host names between these machines"])
+                ["check the routes, the firewalls and the host names between these machines"],
+                detail: nodes.count == 1 && links.count == 1
+                    ? "\(nodes.spaced) is the one that is left out, so begin there. It may be cut off from the other servers too, whose agents report that later"
+                    : nil)
         case .misplacedAgents: misplacedAgents
         case .lostData where nodes.count > 1:
             Wording(

@@ -30,7 +30,7 @@ struct GroupWords {
                 waysBack(of: away) + [recovery(from: running.first)], detail: troubles)
         case .noElection(let running, let voters):
             Wording(
-                "has lost its majority and accepts no writes: \(running.count) of \(counted(voters, "voter")) "
+                "has lost its majority and accepts no writes: \(running.count < voters ? "at least " : "")\(running.count) of \(counted(voters, "voter")) "
                     + "are running (\(running.spaced)), but they have no leader"
                     + (voters > 1 ? ", as in a network partition" : ""),
                 [.guess("check the connections between them"), recovery(from: running.first)])

@@ -241,6 +241,10 @@ struct ReportedSymptoms {
     /// files.
     private func isWorthShowing(_ problem: NodeProblem, on node: NodeID) -> Bool {
         if problem.code == .serverDown, state.waitsForFirstReplica(node) { return false }
+        // An agent withdraws a report some seconds after it has made a more exact one.
+        if state.nodes[node]?.problems.contains(where: { $0.refines(problem) }) == true {
+            return false
+        }
         // The server has returned, and its silent agent cannot say so.
         if [.serverDown, .serverSilent].contains(problem.code), state.nodes[node]?.liveness != .up,
             examined.isServerInContact(node)
@@ -274,6 +278,12 @@ struct ReportedSymptoms {
 }
 
 extension NodeProblem {
+    /// Whether this report about a stopped server says the same as the other one, and more.
+    fileprivate func refines(_ other: NodeProblem) -> Bool {
+        code == .serverDown && other.code == .serverDown && group == other.group
+            && text.hasPrefix(other.text + ",")
+    }
+
     /// Whether the text has the node's name as a whole word. "91 % full" does not mention the node 1.
     fileprivate func mentions(_ node: NodeID) -> Bool {
         text.ranges(of: node.text).contains { range in

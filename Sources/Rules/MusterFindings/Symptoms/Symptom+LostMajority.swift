@@ -50,7 +50,12 @@ extension Symptom {
             return .stopped(voter)
         }
         if isOnOtherDisk(voter, in: group, state) { return .onOtherDisk(voter) }
-        let problem = nodeState.problems.first { $0.group == group && !$0.advice.isEmpty }
+        // A server that waits for others, or whose start would do harm, must not simply be started either.
+        let problem = nodeState.problems.first {
+            !$0.advice.isEmpty
+                && ($0.group == group
+                    || $0.code == .serverDown && ($0.preventsStart || !$0.awaited.isEmpty))
+        }
         // A server with an alarm runs, so it cannot be started.
         let alarm =
             state.isServerDown(on: voter) ? nil : nodeState.problems.first { $0.code == .alarm }
