@@ -17,25 +17,28 @@ struct BlockedRemovalBenchmark {
 
     var benchmark: Benchmark {
         Benchmark(Self.spans.flatMap { names($0.name) }, alias: "years") {
-            var meters: [ProgramMeter] = []
-            // The fresh log is last, so that it is still fresh.
-            for span in Self.spans.map({ Optional($0.seconds) }) + [nil] {
-                meters.append(
-                    ProgramMeter(program: program, staged: try await stage(blockedFor: span)))
-            }
-            let status = try await ProgramMeter.inTurns(meters, rounds: settings.rounds) {
-                try await $0.query("status", expecting: "service-0", codes: [0, 3])
-            }
-            // A second manager would find the checkpoints of the first.
-            let manager = try await ProgramMeter.inTurns(meters, rounds: 1) {
-                try await $0.newManager().milliseconds
-            }
-            for meter in meters { await meter.staged.close() }
-            return Self.spans.enumerated().flatMap { index, span in
-                zip(names(span.name), [status, manager]).map { name, costs in
-                    Figure(name, costs[index], "ms", baseline: costs.last, wanted: .atMost(1.5))
-                }
-            }
+            var figures: [Figure] = []
+            for span in Self.spans { figures += try await measure(span) }
+            return figures
+        }
+    }
+
+    /// A log is measured right after it was made. While it waits, heartbeats expire that nobody deletes.
+    private func measure(_ span: (name: String, seconds: Int)) async throws -> [Figure] {
+        let meters = [
+            try await stage(blockedFor: span.seconds, in: "blocked-\(span.seconds).db"),
+            try await stage(blockedFor: nil, in: "fresh-\(span.seconds).db"),
+        ].map { ProgramMeter(program: program, staged: $0) }
+        let status = try await ProgramMeter.inTurns(meters, rounds: settings.rounds) {
+            try await $0.query("status", expecting: "service-0", codes: [0, 3])
+        }
+        // A second manager would find the checkpoints of the first.
+        let manager = try await ProgramMeter.inTurns(meters, rounds: 1) {
+            try await $0.newManager().milliseconds
+        }
+        for meter in meters { await meter.staged.close() }
+        return zip(names(span.name), [status, manager]).map { name, costs in
+            Figure(name, costs[0], "ms", baseline: costs[1], wanted: .atMost(1.5))
         }
     }
 
@@ -46,10 +49,10 @@ struct BlockedRemovalBenchmark {
     }
 
     /// - Parameter span: in seconds, before the division; nil if no node dies.
-    private func stage(blockedFor span: Int?) async throws -> StagedLog {
+    private func stage(blockedFor span: Int?, in file: String) async throws -> StagedLog {
         let seconds = (span ?? 0) / settings.divisor
         let staged = try await StagedLog(
-            path: "\(directory)/blocked-\(span ?? 0).db", age: Self.life + Self.delay + seconds)
+            path: "\(directory)/\(file)", age: Self.life + Self.delay + seconds)
         try staged.found(SampleFleet(0, nodeCount: 3, groupCount: 1))
         try staged.pass(seconds: Self.life)
         if span != nil { staged.fleets[0].death = staged.second }

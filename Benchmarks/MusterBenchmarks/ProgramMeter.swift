@@ -64,7 +64,11 @@ struct ProgramMeter {
         _ = try await start(of: server) {
             (try? await server.scrape(paths, expecting: line)) != nil
         }
-        return try await best { try await server.scrape(paths, expecting: line) }
+        return try await best {
+            // The server reuses an answer for less than a second.
+            try await Task.sleep(for: .seconds(1))
+            return try await server.scrape(paths, expecting: line)
+        }
     }
 
     /// The start of a manager that takes over, and its memory afterwards.
