@@ -21,13 +21,18 @@ package struct ChainWalk {
         partition = TopicPartition(.journal, query.projection.reader.partition(of: state.id) ?? 0)
     }
 
+    /// The position of the cluster's last decision in its partition, which other clusters share.
+    package var headOffset: Offset? {
+        let reader = query.projection.reader
+        return reader.index(of: state.id).flatMap { reader.clusters[$0].headOffset }
+    }
+
     /// The decisions with these numbers, oldest first.
     package func decisions(numbered wanted: Set<SequenceNumber>) async throws -> [HistoryEntry] {
         guard let oldest = wanted.min() else { return [] }
-        let reader = query.projection.reader
         // Their positions are estimated. If that fails, the chain is followed back to the oldest
         // one.
-        if let offset = reader.index(of: state.id).flatMap({ reader.clusters[$0].headOffset }),
+        if let offset = headOffset,
             let found = try await ChainSearch(
                 query.log, partition, cluster: state.id, head: state.head, at: offset
             ).find(wanted.sorted())
@@ -65,7 +70,8 @@ package struct ChainWalk {
         from oldest: SequenceNumber, where isWanted: (SequenceNumber) -> Bool
     ) async throws -> [HistoryEntry] {
         let range = try await query.log.range(of: partition)
-        var (end, size) = (range.upperBound.value, UInt64(256))
+        var end = min(range.upperBound, headOffset?.next ?? range.upperBound).value
+        var size: UInt64 = 256
         var heads = [state.id: state.head]
         var next: SequenceNumber { heads[state.id]?.sequence ?? SequenceNumber(0) }
         var found: [HistoryEntry] = []

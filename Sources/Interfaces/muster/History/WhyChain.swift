@@ -111,7 +111,7 @@ private struct WhySearch {
         let listed = Set(trail + others).filter { $0 >= oldest }
         // A story with gaps cannot tell where its episode begins, so a short journal is read in any case.
         let read =
-            isWhole || WhyChain.isSmall([], state)
+            isWhole || (walk.headOffset?.value ?? .max) <= WhyChain.countSmall
             ? try await walk.decisions(from: first) : try await walk.decisions(numbered: listed)
         let found = isWhole ? read : read.filter { listed.contains($0.sequence) }
         let freezes = node.map { Self.freezes(found, $0) } ?? []

@@ -174,7 +174,8 @@ private struct WhyPage: ResultObject {
         guard let episode, !isWhole else { return shown }
         let all = CommandText("why", subject.argument(in: state), options: ["--all"], of: cluster)
         let limit =
-            chain.rest == nil || WhyChain.isSmall([], state) ? "" : "not all decisions were read; "
+            chain.rest == nil || chain.read.count == state.head.sequence.value
+            ? "" : "not all decisions were read; "
         var lines = [summary] + head.dropFirst() + [""]
         lines += episode.text
         lines.append("\(limit)`\(all)` shows all decisions in full")
