@@ -29,7 +29,7 @@ struct NodeProblemTests {
             let counts = (summary as? [[String: Any]])?.first
             #expect(counts?["up"] as? Int == 3 && counts?["serversDown"] as? Int == 1)
             let nodes = try await scene.muster("nodes").out
-            #expect(nodes.contains(#/n2 +member +up .* serverDown/#), "\(nodes)")
+            #expect(nodes.contains(#/n2 +member +server down .* serverDown/#), "\(nodes)")
             let sentence = "\(Self.text); \(Self.advice)"
             let page = try await scene.muster("node", "n2").out
             #expect(page.contains(sentence), "\(page)")
