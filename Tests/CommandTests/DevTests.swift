@@ -95,7 +95,8 @@ struct DevTests {
         let at = try await muster("at", "now", "-o", "json").json()
         // These members follow from findings. Those need heartbeats, which the journal does not have.
         let ofFindings = [
-            "finding", "statusLabel", "condition", "conditionSince", "groupLabels", "removalLabel",
+            "finding", "statusLabel", "condition", "conditionSince", "groupConditions",
+            "removalLabel",
             "reason",
             "reasonLabel",
         ]

@@ -61,7 +61,7 @@ struct OperationsTests {
         }
     }
 
-    @Test func `groups shows a group without healthy voters as stopped`() async throws {
+    @Test func `groups shows a group with one running voter as stopped`() async throws {
         try await Scene.withManager { scene in
             func say(_ node: Int, _ state: String, term: Int) async throws {
                 _ = try await publish(
@@ -76,7 +76,7 @@ struct OperationsTests {
                 let json = try await scene.muster("groups", "-o", "json").json()
                 let group = (json["groups"] as? [[String: Any]])?.first ?? [:]
                 return group["oneMoreFailure"] as? String
-                    == "changes nothing, because the group has no majority: 0 of 3 voters are "
+                    == "changes nothing, because the group has no majority: 1 of 3 voters are "
                     + "healthy, and 2 are needed"
             }
         }

@@ -59,7 +59,7 @@ import Testing
         #expect(group["troubleLabel"] == .text("no majority"))
         #expect(group["workingSpare"] == .number(-1))
         #expect(
-            NodeView.all(snapshot, nil).first?.resultValue?["groupLabels"]
+            NodeView.all(snapshot, nil).first?.resultValue?["groupConditions"]
                 == .texts(snapshot.state.groups.keys.map(\.text)))
     }
 
@@ -75,7 +75,7 @@ import Testing
         #expect(group["leader"] != nil && group["workingLeader"] == nil)
         for node in NodeView.all(snapshot, nil).compactMap(\.resultValue) {
             #expect(node["condition"] == .text("server down"))
-            #expect(node["groupLabels"] == .texts(snapshot.state.groups.keys.map(\.text)))
+            #expect(node["groupConditions"] == .texts(snapshot.state.groups.keys.map(\.text)))
         }
     }
 

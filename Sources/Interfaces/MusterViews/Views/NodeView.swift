@@ -64,7 +64,7 @@ package struct NodeView: ResultObject {
     }
 
     /// The journal keeps a failed leader until another one is elected.
-    private var groupLabels: [String] {
+    private var groupConditions: [String] {
         if record.membership == .removed { return [] }
         var record = record
         for index in record.groups.indices
@@ -126,8 +126,11 @@ package struct NodeView: ResultObject {
             "the groups of the node; * marks a leader, and a role is added if it is not voter",
             .hidden
         ) { Messages.standing($0.record) },
-        .init("groupLabels", "the same for people; a removed node has none", title: "groups") {
-            $0.groupLabels
+        .init("groupLabels", "the same for people; a removed node has none", .hidden) {
+            $0.record.membership == .removed ? [] : Messages.standing($0.record)
+        },
+        .init("groupConditions", "the same; * marks only a leader that works", title: "groups") {
+            $0.groupConditions
         },
         .init("groups", "the groups of the node, by name", .hidden) { $0.groups },
         .init("finding", "the code of the worst finding whose cause lies on the node") {
