@@ -76,7 +76,7 @@ struct OperationsTests {
                 let json = try await scene.muster("groups", "-o", "json").json()
                 let group = (json["groups"] as? [[String: Any]])?.first ?? [:]
                 return group["oneMoreFailure"] as? String
-                    == "changes nothing, because the group has no majority: 1 of 3 voters are "
+                    == "changes nothing, because the group has no majority: 1 of 3 voters is "
                     + "healthy, and 2 are needed"
             }
         }
