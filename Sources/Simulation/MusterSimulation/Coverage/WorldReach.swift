@@ -18,7 +18,6 @@ package enum WorldReach {
         "inventoryChanged": withCopies,
         "majorityPrevailed": withLiars,
         "overrulingEnded": withLiars,
-        "removalWithdrawn": withLiars,
         "moveEnded": "only worlds with --placed have moves",
         "moveStarted": "only worlds with --placed have moves",
         "nodeDrained": "only worlds with --placed have moves",
