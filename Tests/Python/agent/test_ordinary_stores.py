@@ -12,7 +12,6 @@ import shutil
 import signal
 import subprocess
 import sys
-import tempfile
 import threading
 import unittest
 import warnings
@@ -22,6 +21,7 @@ import stoppable
 from neighbours import Neighbours
 from ordinary_stores import PASSWORD, ROOT, Nats, ZooKeeper
 from patience import PATIENCE, free_ports, wait_for
+from scratch import scratch_folder
 
 # The setting `stop`. It ends the server that the hooks have started, or else that of a founder.
 STOP = """for number in $(cat "$MUSTER_STATE/lock" "$MUSTER_DATA/../pid" 2>/dev/null); do
@@ -79,7 +79,7 @@ class Servers:
     def setUp(self):
         # kazoo leaves the sockets of lost servers to the collector.
         warnings.simplefilter("ignore", ResourceWarning)
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.folder = self.enterContext(scratch_folder("muster-store-"))
         self.engine, self.neighbours, self.nodes = self.kind(self.folder), Neighbours(self.folder), {}
         subprocess.run([ROOT / "packaging/install", MUSTER, self.folder / "root"], check=True, capture_output=True)
         self.hooks = self.folder / "root/usr/share/muster/hooks" / self.engine.name

@@ -6,10 +6,8 @@
 import json
 import os
 import pathlib
-import shutil
 import subprocess
 import sys
-import tempfile
 import time
 import unittest
 
@@ -19,6 +17,7 @@ import schemas
 import stoppable
 import test_managers
 from patience import PATIENCE, closed_port, wait_for
+from scratch import scratch_folder
 from test_own_store import EXAMPLE, run_example
 
 # A hook that leads a group of three voters, one of which is silent. A command ends with the exit code in its member `group`.
@@ -42,8 +41,7 @@ class CommandTests(unittest.TestCase):
     """One node, to which the test sends commands in the place of a manager."""
 
     def setUp(self):
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="muster-own-agent-"))
-        self.addCleanup(shutil.rmtree, self.folder)
+        self.folder = self.enterContext(scratch_folder("muster-own-agent-"))
         self.log = test_managers.Kafka(self.folder)
         subprocess.run([test_managers.MUSTER, "topics", "create", "--log", self.log.url], check=True, timeout=PATIENCE,
                        stdout=subprocess.DEVNULL)

@@ -18,6 +18,7 @@ import urllib.request
 
 import stoppable
 from patience import PATIENCE, free_ports, wait_for
+from scratch import scratch_folder
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 EXAMPLE = ROOT / "examples/replicated-store"
@@ -89,8 +90,7 @@ def servers(folder):
 
 class CheckTests(unittest.TestCase):
     def setUp(self):
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="muster-own-store-"))
-        self.addCleanup(shutil.rmtree, self.folder)
+        self.folder = self.enterContext(scratch_folder("muster-own-store-"))
 
     def test_the_hooks_of_the_example_are_ready_and_nothing_is_left(self):
         code, findings = check(install(self.folder), self.folder)

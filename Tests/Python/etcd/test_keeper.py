@@ -33,7 +33,6 @@ def is_running(process: int) -> bool:
 class KeeperTests(unittest.TestCase):
     def setUp(self) -> None:
         self.log = self.enterContext(ServedLog(MUSTER))
-        self.log.callback(self.kill_servers)
         self.log.serve("manager")
         self.client, peer = (f"http://127.0.0.1:{port}" for port in free_ports(2))
         self.data, self.file = self.log.folder / "e1", self.log.folder / "agent.yaml"

@@ -10,13 +10,13 @@ import pathlib
 import shutil
 import subprocess
 import sys
-import tempfile
 import unittest
 import uuid
 
 import status_answer
 import stoppable
 from patience import PATIENCE, wait_for
+from scratch import scratch_folder
 
 SERVICE = pathlib.Path(__file__).with_name("protocol_service.py")
 FOUNDERS = ["n1", "n2", "n3"]
@@ -37,8 +37,7 @@ class Cluster(unittest.TestCase):
     def setUp(self):
         self.brokers, self.prefix = os.environ["MUSTER_TEST_KAFKA"], f"protocol-{uuid.uuid4().hex}"
         self.log = f"kafka://{self.brokers}/{self.prefix}"
-        self.folder = pathlib.Path(tempfile.mkdtemp())
-        self.addCleanup(shutil.rmtree, self.folder)
+        self.folder = self.enterContext(scratch_folder("muster-protocol-"))
         self.processes = {}
         self.muster("topics", "create", "--partitions", "1")
         self.spawn(self.program, "manager", "--log", self.log)

@@ -8,11 +8,11 @@ import pathlib
 import re
 import ssl
 import subprocess
-import tempfile
 import uuid
 from typing import Any
 
 from patience import PATIENCE, free_ports, wait_for
+from scratch import scratch_folder
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 GUIDE = (ROOT / "docs/guides/https.md").read_text()
@@ -48,7 +48,7 @@ class ServedLog(contextlib.ExitStack):
     def __init__(self, program: str, log: str = "sqlite:muster.db") -> None:
         super().__init__()
         self.program = program
-        self.folder = pathlib.Path(self.enter_context(tempfile.TemporaryDirectory(prefix="muster-https-")))
+        self.folder = self.enter_context(scratch_folder("muster-https-"))
         self.access = self.folder / "muster.db.access"
         self.environment = {**os.environ, "MUSTER_LOG": log}
         self.port = free_ports(1)[0]

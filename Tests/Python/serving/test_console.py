@@ -9,11 +9,11 @@ import re
 import sqlite3
 import subprocess
 import sys
-import tempfile
 import unittest
 
 from browser import Browser
 from patience import PATIENCE, wait_for
+from scratch import scratch_folder
 from served import TOKEN, WAIT, World
 
 MUSTER = "muster"
@@ -66,7 +66,7 @@ class StoryTests(PageCase):
     """The page opens after the story of `muster dev`, whose short deadlines do not wait for a browser."""
 
     def setUp(self) -> None:
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="muster-console-")))
+        self.folder = self.enterContext(scratch_folder("muster-console-"))
         self.dev = subprocess.Popen([MUSTER, "dev", "--stay", "--folder", str(self.folder), "--listen", "127.0.0.1:0"],
                                     stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         self.addCleanup(self.end)
