@@ -14,7 +14,7 @@ from transcript import Example, Page, agrees
 
 REWRITES = os.environ.get("MUSTER_REWRITE") == "1"
 # A reader types more slowly than Muster decides. So a command that only looks may be repeated for some seconds, but no other.
-QUERY = re.compile(r"muster (status|nodes?|groups|why|removals|placement|managers)\b|cat [^<>]*$")
+QUERY = re.compile(r"(kubectl exec \S+ -- )?muster (status|nodes?|groups|why|removals|placement|managers)\b|kubectl get |cat [^<>]*$")
 QUERY_SECONDS = 10 if REWRITES else 60
 # The manual leaves out the notes that say how fresh an answer is, and how far a slow command has come.
 NOTES = re.compile(r"read (just now|\d.* ago)|.* \d+ done, \d+/s")
@@ -70,8 +70,9 @@ class Reader:
                 differences.append((example, printed))
         return differences
 
-    def follow(self, page: Page) -> None:
-        differences = self.run(page.examples)
+    def follow(self, page: Page, section: str | None = None) -> None:
+        """Follows the whole page, or only the section with this heading."""
+        differences = self.run([each for each in page.examples if section in (None, each.section)])
         if REWRITES:
             page.rewrite(differences)
         elif differences:

@@ -2,6 +2,7 @@
 import concurrent.futures
 import json
 import pathlib
+import shutil
 import sys
 import tempfile
 import time
@@ -11,7 +12,8 @@ import control_plane
 import stoppable
 from kubelet import Kubelet
 from patience import wait_for
-from step import leave_out
+from reader import Reader, Terminal
+from step import ROOT, leave_out
 
 CHART = "packaging/helm/muster"
 IMAGES: dict[str, pathlib.Path] = {}
@@ -25,6 +27,13 @@ class ChartCase(unittest.TestCase):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="muster-kubernetes-")))
         self.api = self.enterContext(control_plane.ControlPlane(self.folder))
         self.kubelet = self.enterContext(Kubelet(self.api, IMAGES))
+
+    def reader(self) -> Reader:
+        """The reader of a guide, in a folder with the chart. The image has been built."""
+        desk = self.folder / "desk"
+        shutil.copytree(ROOT / CHART, desk / CHART)
+        terminal = self.enterContext(Terminal(["env", "--chdir", str(desk)], self.api.environment | {"IMAGE": "localhost/muster-etcd"}))
+        return Reader({"": terminal})
 
     def tell(self, text: str) -> None:
         print(f"{time.monotonic() - self.began:6.1f} s  {text}", flush=True)

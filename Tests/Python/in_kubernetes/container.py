@@ -11,6 +11,8 @@ import urllib.request
 
 import pod_files
 
+NAMESPACES = ["--mount", "--pid", "--net", "--uts", "--root", "--wd"]
+
 
 def read(path: pathlib.Path) -> str:
     """Empty if the process has ended."""
@@ -69,6 +71,16 @@ class Container:
             self.process = subprocess.Popen([*self.pod.in_network, "unshare", "--pid", "--mount", "--uts", "--fork", "sh", "-ec", "\n".join(lines)],
                                             env=self.variables, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         self.starts, self.is_ready = self.starts + 1, False
+        self.write_entrance()
+
+    def write_entrance(self) -> None:
+        """Writes the script with which the stand-in for `kubectl exec` enters the pod's first container."""
+        if self.spec is not self.pod.spec["containers"][0]:
+            return
+        variables = shlex.join(f"{name}={value}" for name, value in self.variables.items())
+        target = f"$(cat /proc/{self.process.pid}/task/{self.process.pid}/children)"
+        script = f'exec env -i {variables} nsenter --target {target} {shlex.join(NAMESPACES + self.as_user)} "$@"\n'
+        (self.pod.api.folder / f"{self.pod.name}.exec").write_text(script)
 
     def signal(self, number: int) -> None:
         if process := self.first_process:
@@ -77,7 +89,7 @@ class Container:
 
     def execute(self, *words: str, stdin=subprocess.DEVNULL) -> subprocess.CompletedProcess:
         """Like `kubectl exec`."""
-        inside = ["nsenter", f"--target={self.first_process}", "--mount", "--pid", "--net", "--uts", "--root", "--wd"]
+        inside = ["nsenter", f"--target={self.first_process}", *NAMESPACES]
         return subprocess.run([*inside, *self.as_user, *words], env=self.variables, stdin=stdin, capture_output=True, text=True, check=False)
 
     def probe(self) -> None:

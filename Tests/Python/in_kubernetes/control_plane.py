@@ -49,7 +49,8 @@ def certificate(folder: pathlib.Path, names: str) -> None:
 class ControlPlane:
     def __init__(self, folder: pathlib.Path):
         self.folder, self.token, self.processes = folder, secrets.token_hex(16), []
-        self.environment = {"PATH": f"{PROGRAMS}/bin:{os.environ['PATH']}", "HOME": str(folder), "KUBECONFIG": str(folder / "kubeconfig")}
+        self.environment = {"PATH": f"{pathlib.Path(__file__).parent}:{PROGRAMS}/bin:{os.environ['PATH']}", "HOME": str(folder),
+                            "KUBECONFIG": str(folder / "kubeconfig"), "REAL_KUBECTL": f"{PROGRAMS}/bin/kubectl"}
         certificate(folder, f"IP:{ADDRESS}")
         self.tls = ssl.create_default_context(cafile=folder / "ca.crt")
         (folder / "tokens.csv").write_text(f"{self.token},admin,1,system:masters\n")

@@ -3,31 +3,16 @@
 
   test_etcd_recovery.py IMAGES
 """
-import re
-import shlex
 import shutil
 
 import chart_case
 from etcd_case import EtcdCase
-from step import ROOT
-
-
-def commands_of_guide(heading):
-    """The blocks of commands below a heading."""
-    text = (ROOT / "docs/guides/kubernetes-recovery.md").read_text()
-    return re.findall(r"(?ms)^ *```sh\n(.*?)^ *```", text.split(f"## {heading}\n")[1].split("\n## ")[0])
+from scenes import guide
 
 
 class RecoveryTests(EtcdCase):
-    def follow(self, command):
-        """Runs a `kubectl exec` of the guide. The stand-in for the kubelet has no such route."""
-        command, _, source = command.partition(" <")
-        words = shlex.split(command)
-        pod, inside = words[words.index("--") - 1], words[words.index("--") + 1:]
-        (container,) = self.kubelet.pods[pod].containers.values()
-        with open(self.folder / source.strip() if source else "/dev/null", "rb") as stdin:
-            done = container.execute(*inside, stdin=stdin)
-        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+    def follow(self, heading):
+        self.person.follow(guide("kubernetes-recovery"), heading)
 
     def lose_volumes(self, *numbers):
         pods = " ".join(f"kv-etcd-{number}" for number in numbers)
@@ -40,6 +25,7 @@ class RecoveryTests(EtcdCase):
 
     def test_each_procedure_leads_to_three_voters(self):
         self.install()
+        self.person = self.reader()
         self.assertEqual(self.etcd(2).execute("etcdctl", "put", "kept", "yes").returncode, 0)
         self.go_on_with_the_last_volume()
         self.restore_a_snapshot()
@@ -48,27 +34,23 @@ class RecoveryTests(EtcdCase):
     def go_on_with_the_last_volume(self):
         self.assertEqual(self.etcd(2).execute("muster", "agent", "--force-new-cluster").returncode, 6)
         self.lose_volumes(0, 1)
-        self.follow(*commands_of_guide("Go on with the last volume"))
+        self.follow("Go on with the last volume")
         self.settle("recovered from the last volume")
         self.assertEqual(self.kept(), ["yes"] * 3)
 
     def restore_a_snapshot(self):
         self.assertEqual(self.etcd(1).execute("etcdctl", "snapshot", "save", "/var/lib/muster/snapshot.db").returncode, 0)
-        shutil.copy(self.etcd(1).pod.volumes["data"] / "snapshot.db", self.folder)
+        shutil.copy(self.etcd(1).pod.volumes["data"] / "snapshot.db", self.folder / "desk")
         self.lose_volumes(0, 1, 2)
         self.until("the first pod runs", lambda: self.etcd(0).runs("muster"))
-        restore, adopt = commands_of_guide("Restore a snapshot")
-        self.follow(restore)
-        self.until("status names the request", lambda: "--identity-of kv-etcd-0" in self.status()[1])
-        self.follow(adopt)
+        self.follow("Restore a snapshot")
         self.settle("restored from a snapshot")
         self.assertEqual(self.kept(), ["yes"] * 3)
         self.until("the cluster is well", lambda: self.status()[0] == 0)
 
     def begin_again(self):
         self.lose_volumes(0, 1, 2)
-        (commands,) = commands_of_guide("Begin again after all volumes are lost")
-        self.api.run(commands.replace("IMAGE", "localhost/muster-etcd"))
+        self.follow("Begin again after all volumes are lost")
         self.settle("installed anew")
         self.assertEqual(self.kept(), [""] * 3)
 

@@ -76,7 +76,7 @@ class RabbitTests(chart_case.ChartCase):
                 self.control(number, *words)
         self.control(0, "eval", QUEUE)
         commands = re.findall(r"(?ms)^```sh\n(.*?)^```", (ROOT / "docs/guides/kubernetes.md").read_text())[-1]
-        self.api.run(commands.replace("IMAGE", "localhost/muster" + self.kafka_values()))
+        self.api.run(commands.replace("$IMAGE", "localhost/muster" + self.kafka_values()))
         self.until("all brokers have agents", lambda: self.is_settled("mq-server", 3))
         self.evict_three_at_once("mq-server")
         self.until("the broker is back", lambda: self.is_settled("mq-server", 3))
