@@ -85,8 +85,11 @@ struct StopProofTests {
         world.report(metadata, by: 1)
         (world[1].isRunning, world[1].reports) = (false, false)
         world.pass(seconds: 40)
-        for override in [Request.Override.alreadyDown, .protected] {
-            let refusal = world.askToStop(1) { $0.overrides = [override] }
+        let habits: [[Request.Override]] = [
+            [.alreadyDown], [.protected], [.alreadyDown, .protected],
+        ]
+        for overrides in habits {
+            let refusal = world.askToStop(1) { $0.overrides = overrides }
             #expect(refusal?.code == (needed < 2 ? .vetoed : nil))
         }
         #expect(world.askToStop(1) { $0.riskedGroups = ["metadata"] } == nil)

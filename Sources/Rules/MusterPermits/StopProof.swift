@@ -196,12 +196,11 @@ struct StopProof: RuleComponent {
     /// A restart replaces a diverged copy, and deletes the data that only this copy knows. The node's last
     /// report cannot rule that out, because a partition may have cut off its agent too.
     ///
-    /// Scripts pass `protected` out of habit, so it counts only together with `alreadyDown`.
+    /// Scripts pass `protected` out of habit, so a request has to name the group.
     private var refusalIfCopyMayHaveDiverged: Refusal? {
         guard server.isAgentUnavailable, !nodeState.blank || nodeState.inventory != nil
         else { return nil }
-        var risks = request.risks
-        if !request.overrides.contains(.alreadyDown) { risks.overridesProtection = false }
+        let risks = AcceptedRisks(groups: request.riskedGroups)
         let harms = ProtectedCopies(situation).groups(on: node).filter(\.canDiverge)
             .map { $0.harm(.loss) }.filter { !risks.covers($0) }
         if harms.isEmpty { return nil }
