@@ -69,6 +69,19 @@ import Testing
         #expect(try failure(in: reason + start + start)?.kind == .other)
     }
 
+    @Test(arguments: ["rabbit@m5", "rabbit@m1"])
+    func `only a broker's own outdated table shows that its disk was replaced`(_ owner: String)
+        throws
+    {
+        let table = "tracked_connection_table_per_user_on_node_\(owner)"
+        let lines = [
+            " ** FATAL ** Failed to merge schema: Bad cookie in table definition \(table): rabbit@m5 = {cstruct,\(table),set",
+            "BOOT FAILED", "===========", "Exception during startup:", "",
+            "error:{badmatch,{error,{normal,{mnesia_app,start,[normal,[]]}}}}", "",
+        ]
+        #expect(try failure(in: lines)?.kind == (owner == "rabbit@m5" ? .replacedDisk : .other))
+    }
+
     @Test func `an error of an earlier start does not explain an interrupted one`() throws {
         let start = ["Starting RabbitMQ 3.10.8 on Erlang 25.2.3 [jit]"]
         #expect(try failure(in: Self.damagedFile + start) == nil)

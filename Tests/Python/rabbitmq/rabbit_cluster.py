@@ -68,7 +68,7 @@ class Broker:
         (self.folder / "plugins").write_text("[rabbitmq_management].\n")
         with open(self.output, "wb") as output:
             self.process = subprocess.Popen([program("rabbitmq-server", self.programs)], stdin=subprocess.DEVNULL, stdout=output,
-                                            stderr=output, env=self.environment())
+                                            stderr=output, env=self.environment(), cwd=self.folder)
 
     def environment(self):
         return {

@@ -4,11 +4,12 @@ internal import MusterModel
 package struct BootFailure: Sendable {
     /// The failures that have their own advice.
     package enum Kind: Sendable {
-        case damagedData, outdatedSchema, portInUse, other
+        case damagedData, outdatedSchema, replacedDisk, portInUse, other
     }
 
     /// The innermost part of RabbitMQ's error.
     package let words: String
+    private let error: String
 
     private static let bytesMax = 200
     /// The errors with which Ra refuses its write-ahead log.
@@ -23,6 +24,7 @@ package struct BootFailure: Sendable {
 
     /// Each supervisor wraps the error of its child, and a stack may follow.
     init(error: String) {
+        self.error = error
         var cause = error[...]
         if let wrapper = cause.ranges(of: "failed_to_start_child,").last {
             cause = cause[wrapper.upperBound...]
@@ -33,7 +35,16 @@ package struct BootFailure: Sendable {
         words = String(cause.filter { $0 != "{" && $0 != "}" }).cut(toBytes: Self.bytesMax)
     }
 
+    /// Whether Mnesia says that the others have another table than this disk for the broker itself. RabbitMQ
+    /// creates such tables when a broker joins, so it has joined again with another disk.
+    private var hasOutdatedOwnTable: Bool {
+        let names = error.firstMatch(
+            of: /Bad cookie in table definition \S+_on_node_(\S+): (\S+) =/)
+        return names.map { $0.1.filter { $0 != "'" } == $0.2.filter { $0 != "'" } } ?? false
+    }
+
     package var kind: Kind {
+        if hasOutdatedOwnTable { return .replacedDisk }
         if Self.signsOfDamage.contains(where: { words.contains($0) }) { return .damagedData }
         if Self.signsOfHalfJoin.contains(where: { words.contains($0) }) { return .outdatedSchema }
         return words.contains("eaddrinuse") ? .portInUse : .other

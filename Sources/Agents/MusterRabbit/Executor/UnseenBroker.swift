@@ -112,6 +112,11 @@ struct UnseenBroker {
                     "stop the broker, and replace its file \(options.disk.brokerFolder)/schema.DAT with a copy of the "
                     + "schema.DAT of a working broker. Then start it. That file has no queues or messages"
             )
+        case .replacedDisk:
+            NodeProblem(
+                .serverDown,
+                "\(text), because the broker has joined the cluster with another disk meanwhile. The others no longer accept this one",
+                advice: renewal)
         case .portInUse:
             NodeProblem(
                 .serverDown, "\(text), because one of its ports is in use (\(failure.words))",
