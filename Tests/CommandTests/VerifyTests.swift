@@ -451,7 +451,28 @@ struct VerifyTests {
         }
     }
 
+    @Test func `a selected cluster that has vanished since its head was stored is altered`()
+        async throws
+    {
+        try await withJournal { scene, _ in
+            let head = "other=7:" + String(repeating: "a", count: 64)
+            let run = try await scene.muster("verify", "--cluster", "other", "--expect", head)
+            #expect(run.status == 9, "\(run.out) \(run.err)")
+        }
+    }
+
     // MARK: Invalid input
+
+    @Test func `a file without heads does not pass silently`() async throws {
+        try await withJournal { scene, _ in
+            try scene.write("", to: "heads.txt")
+            let usual = try await scene.muster("verify", "--expect-from", "heads.txt")
+            #expect(
+                usual.status == 0 && usual.err.contains("heads.txt has no head"), "\(usual.err)")
+            let strict = try await scene.muster("verify", "--strict", "--expect-from", "heads.txt")
+            #expect(strict.status == 64, "\(strict.err)")
+        }
+    }
 
     @Test func `invalid or unknown heads, files and clusters are refused`() async throws {
         try await withJournal { scene, partition in

@@ -136,7 +136,7 @@ struct ChainTrail {
             return next.finding(
                 .changed, next.envelope.sequence,
                 "decision \(next.envelope.sequence) was changed: it names another record "
-                    + "before it than decision \(head.sequence), and has not the hash that "
+                    + "before it than decision \(head.sequence), and does not have the hash that "
                     + "decision \(later.envelope.sequence) at offset "
                     + "\(later.position.offset) names")
         }

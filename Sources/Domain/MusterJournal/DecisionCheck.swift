@@ -115,7 +115,7 @@ struct DecisionCheck {
             if decision.events == input.shortDelayRefusal(state.requests) { return }
             if decision.isLegacyEquivalent(of: events, in: state) { return }
             find(
-                "decided again it is something else (it was decided by version "
+                "computing it again gives another result (it was decided by version "
                     + "\(decision.manager.version))", .decidedOtherwise, decided: events)
         } else if events.isEmpty {
             find("it decides nothing, and no manager writes such a record")

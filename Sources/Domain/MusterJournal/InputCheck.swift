@@ -355,7 +355,7 @@ struct InputCheck {
             var finding = AuditFinding(
                 .inputSkipped, pending.position, state.id, decision.map { _ in next },
                 decision == nil
-                    ? "a checkpoint passes this input, which has no record and would decide something"
+                    ? "a manager has skipped this input, although it needs a decision"
                     : "decision \(next) passes this input, which has no record and would have "
                         + "decided something")
             finding.decided = decided

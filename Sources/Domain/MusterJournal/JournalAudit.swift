@@ -300,14 +300,15 @@ package struct JournalAudit {
                     find(
                         AuditFinding(
                             .unread, nil, cluster, sequence,
-                            "decision \(sequence) was noted, and is not checked: the partition of "
+                            "the stored head, decision \(sequence), is not checked: the partition of "
                                 + "its cluster was not read"))
                     continue
                 }
                 find(
                     AuditFinding(
                         .unexpected, nil, cluster, sequence,
-                        "decision \(sequence) was noted, and the chain ends at \(end): \(cause)"))
+                        "the stored head is decision \(sequence), but the chain ends at \(end): \(cause)"
+                    ))
             }
         }
     }

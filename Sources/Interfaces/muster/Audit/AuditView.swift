@@ -13,12 +13,13 @@ struct AuditView: ResultObject {
     var elapsed: Duration = .zero
 
     /// - Parameter place: returns the name of a place in the journal.
-    /// - Throws: an error if the journal does not have the cluster that `--cluster` names.
+    /// - Throws: an error if neither the journal nor a stored head has the cluster that `--cluster` names.
     init(
         _ audit: JournalAudit, _ call: Invocation, place: @escaping (Position) -> String
     ) throws {
         if let name: ClusterID = try call.name(option: CommonOptions.cluster.name),
-            audit.reader.index(of: name) == nil, audit.reader.rootless[name] == nil
+            audit.reader.index(of: name) == nil, audit.reader.rootless[name] == nil,
+            !audit.findings.contains(where: { $0.cluster == name })
         {
             throw Query.unknown(name)
         }

@@ -52,8 +52,8 @@ enum VerifyCommand {
             CommandOption(
                 flag: "strict",
                 summary:
-                    "also fail for duplicate records, and for decisions of an earlier version that "
-                    + "this one would make differently"),
+                    "also fail for an empty file of heads, for duplicate records, and for decisions of an "
+                    + "earlier version that this one would make differently"),
         ],
         exitCodes: [.altered, .notFound, .notPermitted],
         result: .page(AuditView.self, rows: "clusters", name: "head", isOfPast: true)
@@ -203,6 +203,14 @@ struct ExpectedHeads {
             }
             heads.append((head.cluster ?? chosen, head.head))
         }
+        guard heads.isEmpty else { return }
+        let problem: EscapedText =
+            "\(path) has no head, so a journal whose end was cut off would pass"
+        if call.flag("strict") {
+            throw CommandError.usage(
+                problem, advice: "use the file that an earlier audit has saved")
+        }
+        call.context.note("warning: \(problem)")
     }
 
     var isEmpty: Bool { heads.isEmpty }
