@@ -103,7 +103,8 @@ struct BadHookTests {
             try folder.program(
                 "observe",
                 #"echo '{"blank":true,"warning":["old"],"groups":[{"group":"g1","state":"leader","#
-                    + #""term":"1","veiw":{}}]}'"#)
+                    + #""term":"1","veiw":{}}],"alarms":[],"serverName":"check-2","unreached":[]}'"#
+            )
             let told = Mutex<[String]>([])
             var check = try HookCheck(
                 hooks: HookFolder(folder.path), folder: folder.path, limit: .patience
@@ -113,6 +114,7 @@ struct BadHookTests {
             #expect(
                 lines.count { $0.contains(#""warning" in /; known are blank"#) } == 1, "\(lines)")
             #expect(lines.count { $0.contains(#""veiw" in /groups/0"#) } == 1, "\(lines)")
+            #expect(lines.count { $0.contains("has no effect") } == 2, "\(lines)")
         }
     }
 

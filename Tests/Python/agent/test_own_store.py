@@ -125,6 +125,15 @@ class CheckTests(unittest.TestCase):
         self.assertEqual({path.name for path in data.iterdir()}, files)
         self.assertEqual(len(servers(self.folder)), 1)
 
+    def test_three_founders_are_ready(self):
+        code, findings = check(install(self.folder), self.folder, "--founders", "3")
+        self.assertEqual(code, 0, findings)
+
+    def test_three_founders_that_stay_alone_are_the_fault_of_their_hook(self):
+        hooks = install(self.folder, [("other_members(command).values())", "[])")])
+        code, findings = check(hooks, self.folder, "--founders", "3")
+        self.assertEqual((code, [each["hook"] for each in findings if each["verdict"] == "broken"]), (3, ["startFirst"]), findings)
+
     def test_each_of_ten_mistakes_is_found(self):
         for name, (hook, sentence, old, new) in MISTAKES.items():
             with self.subTest(name):

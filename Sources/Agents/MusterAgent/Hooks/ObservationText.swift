@@ -8,7 +8,7 @@ struct ObservationText {
     /// An observation with every member that the agent reads.
     static let example = """
         {"blank":false,"engine":{"cluster":"7f3a","recoveryEpoch":"0"},"member":"8e9e",\
-        "warnings":["the disk is almost full"],\
+        "warnings":["the disk is almost full"],"alarms":["the disk is full"],\
         "space":{"free":"400000000000","total":"1000000000000"},\
         "sizes":[{"group":"g1","bytes":"5000000000"}],\
         "copies":[{"group":"g2","bytes":"1000000","bytesTotal":"9000000"}],\
@@ -21,7 +21,7 @@ struct ObservationText {
         "version":{"term":"7","index":"1203"},"commit":"91007","firstIndex":"1",\
         "members":[{"node":"n1","store":"00000000000000000000000000000001","role":"voter",\
         "match":"91007","contactAge":"0"}]}}],\
-        "id":"3","serverStart":"4711",\
+        "id":"3","serverStart":"4711","serverName":"n1","unreached":[{"node":"n3"}],\
         "protected":[{"name":"orders","needed":1,"kind":"stream","storage":"disk",\
         "count":1,"wanted":1,"proved":true,"belongsToEngine":false,\
         "members":[{"id":"3","current":true}]}]}
@@ -74,7 +74,7 @@ struct ObservationText {
 
     private static let names = [
         "blank", "engine", "member", "warnings", "list", "groups", "space", "sizes", "copies", "id",
-        "protected", "serverStart",
+        "protected", "serverStart", "serverName", "alarms", "unreached",
     ]
 
     /// A correct member for the place of an error: the innermost one that the example has.

@@ -37,7 +37,7 @@ extension HookCheck {
         }
         // Each founder tells its id.
         for node in cofounders { _ = try await observe(node) }
-        let (node, report) = try await leader()
+        let (node, report) = try await leaderOfFounders()
         let (_, result) = try await observe(node)
         if case .success(let seen) = result {
             able = seen.list.first { $0.group == report.group }?.capabilities ?? able
@@ -49,6 +49,20 @@ extension HookCheck {
                     + "a group of three voters for this check: give --founders 3")
         }
         try await observeTwice(node)
+    }
+
+    /// Founders that each lead a group of their own would let correct hooks fail later.
+    private mutating func leaderOfFounders() async throws(Halt) -> (CheckedNode, GroupReport) {
+        let start = ContinuousClock.now
+        repeat {
+            let (node, report) = try await leader()
+            if cofounders.isEmpty || report.view?.members.count != 1 { return (node, report) }
+            await bench.pause()
+        } while .now - start < bench.patience
+        note(
+            .broken, "startFirst",
+            "the founders have not formed one group: start each server with all of MUSTER_MEMBERS")
+        throw Halt(reason: "startFirst does not form the group")
     }
 
     /// An agent may run `observe` while another one runs.

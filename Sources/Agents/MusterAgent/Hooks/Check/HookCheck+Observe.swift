@@ -41,7 +41,7 @@ extension HookCheck {
             }
             let seen = stated.observation(in: bench.surroundings(of: node, among: members))
             for member in text.unknownMembers() where ignored.insert(member).inserted {
-                tell("observe prints a member that has no effect: \(member)")
+                tell("observe prints a key that has no effect: \(member)")
             }
             return (trial, .success(seen))
         } catch {
