@@ -126,6 +126,14 @@ class Store:
         if address not in self.members():
             self.change(self.raft.addNodeToCluster, raft_address(address))
 
+    def hand_over(self, address: str) -> None:
+        """Lets another member lead. It would lose its election if `view` wrote an entry meanwhile, so that has to wait."""
+        with self.lock:
+            self.change(self.raft.transferLeadership, raft_address(address))
+            end = time.monotonic() + LIMIT
+            while self.raft._isLeader() and time.monotonic() < end:
+                time.sleep(0.05)
+
     def remove(self, address: str) -> None:
         if address in self.members():
             self.change(self.raft.removeNodeFromCluster, raft_address(address))
@@ -149,7 +157,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if self.path == "/members":
             self.attempt(lambda: self.store.add(**body))
         elif self.path == "/leader":
-            self.attempt(lambda: self.store.change(self.store.raft.transferLeadership, raft_address(body)))
+            self.attempt(lambda: self.store.hand_over(body))
         elif self.path == "/stop":
             self.server.shutdown()
             self.answer(200, None)

@@ -31,6 +31,9 @@ extension HookCheck {
         /// The effect as a part of a sentence, for example "check-2 is no member".
         var effect: String
         var isDone: @Sendable (Picture) -> Bool
+
+        /// How many successful runs it may need. A transfer only starts an election, which another voter can win.
+        var runsMax: Int { if case .transferLeadership = action { 3 } else { 1 } }
     }
 
     /// Carries out a change on the leader's node, and checks its exit code, its effect, and that a
@@ -47,7 +50,8 @@ extension HookCheck {
                 change.action, of: subject(of: change, on: node), on: node, "killed halfway",
                 isKilled: true)
         }
-        let start = ContinuousClock.now
+        var start = ContinuousClock.now
+        var runsLeft = change.runsMax
         while true {
             let (node, report) = try await leader()
             let before = Picture(node, report)
@@ -56,14 +60,15 @@ extension HookCheck {
                 isInterrupted ? "after it was killed" : "")
             let after = try await picture(after: trial, change, from: before)
             if trial.verdict == .succeeded {
-                if !change.isDone(after) {
-                    note(
-                        .broken, name,
-                        "it ended with 0, but it had no effect: \(change.effect) is expected, and "
-                            + "the members are \(after)", trial)
-                    throw Halt(reason: "\(name) has no effect")
-                }
-                break
+                if change.isDone(after) { break }
+                runsLeft -= 1
+                start = .now
+                if runsLeft > 0 { continue }
+                note(
+                    .broken, name,
+                    "it ended with 0, but it had no effect: \(change.effect) is expected, and "
+                        + "the members are \(after)", trial)
+                throw Halt(reason: "\(name) has no effect")
             }
             noteFailure(of: trial, before, after)
             if change.isDone(after) { break }

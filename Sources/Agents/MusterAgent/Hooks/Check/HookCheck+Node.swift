@@ -57,6 +57,8 @@ extension HookCheck {
         repeat {
             let (node, report) = try await leader()
             if cofounders.isEmpty || report.view?.members.count != 1 { return (node, report) }
+            // The next report may be about another group, so the two must not be compared.
+            self.report = nil
             await bench.pause()
         } while .now - start < bench.patience
         note(
