@@ -134,6 +134,15 @@ struct PartialAuditTests {
         }
     }
 
+    @Test func `an export of all partitions that has only their headers is altered`() async throws {
+        try await withClusters { scene in
+            try scene.write(try await scene.muster("verify", "-o", "name").out, to: "heads.txt")
+            try export(scene, Self.all.replacing("ORDER", with: "AND offset = 0 ORDER") + "offset")
+            let run = try await verify(scene, "--expect-from", "heads.txt", "--file", "journal.txt")
+            #expect(run.status == 9 && run.kinds.contains("unexpected"), "\(run)")
+        }
+    }
+
     @Test func `the audit of one cluster checks its inputs and names those that it leaves out`()
         async throws
     {

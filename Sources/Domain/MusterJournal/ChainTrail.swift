@@ -135,10 +135,8 @@ struct ChainTrail {
         if follower == nil, let later {
             return next.finding(
                 .changed, next.envelope.sequence,
-                "decision \(next.envelope.sequence) was changed: it names another record "
-                    + "before it than decision \(head.sequence), and does not have the hash that "
-                    + "decision \(later.envelope.sequence) at offset "
-                    + "\(later.position.offset) names")
+                "decision \(next.envelope.sequence) was changed: it does not link to decision \(head.sequence), "
+                    + "and decision \(later.envelope.sequence) does not link to it")
         }
         let alone =
             follower == nil

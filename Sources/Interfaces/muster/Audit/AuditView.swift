@@ -34,6 +34,11 @@ struct AuditView: ResultObject {
                 "only the first \(audit.findings.count) of \(audit.findingCount) findings are shown"
             )
         }
+        let unread = audit.findings.filter { $0.kind == .unread }.compactMap(\.cluster)
+        if let first = unread.first {
+            call.context.note(
+                "warning: not all stored heads were checked, such as that of \(first.text)")
+        }
         return faults.isEmpty ? .ok : .altered
     }
 

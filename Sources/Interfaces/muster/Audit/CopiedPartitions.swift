@@ -43,6 +43,9 @@ struct CopiedPartitions {
     /// The partitions of which records were found.
     var found: Set<Int32> { Set(owners.keys) }
 
+    /// Whether the files have a record or a header for each partition of the journal.
+    var areComplete: Bool { count.map { owners.count >= $0 } ?? false }
+
     /// The name of the file that contains a partition.
     func name(of partition: Int32) -> String { owners[partition]?.name ?? "?" }
 

@@ -42,6 +42,7 @@ enum CopyAudit {
         }
         audit.partitions = partitions.found
         for line in try partitions.rest() { audit.read(line) }
+        if partitions.areComplete { audit.partitions = nil }
         if audit.reader.header == nil, audit.findings.isEmpty {
             throw CommandError(
                 .notFound, "no line of \(sources[0].file.name) is a journal record",
