@@ -190,8 +190,8 @@ struct EtcdAnswerTests {
                 atPath: files.file("n1/etcd"), withIntermediateDirectories: true)
             let stopped = try await etcd.observe()
             #expect(!stopped.blank && stopped.groups.map(\.state) == [.stopped])
-            #expect(stopped.problems.map(\.code) == [.serverDown])
-            #expect(stopped.problems.map(\.text) == [sentence])
+            #expect(stopped.problems.present.map(\.code) == [.serverDown])
+            #expect(stopped.problems.present.map(\.text) == [sentence])
         }
     }
 

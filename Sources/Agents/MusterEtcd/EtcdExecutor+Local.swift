@@ -21,7 +21,8 @@ extension EtcdExecutor {
         guard let hooks = await localHooks() else {
             let missing = "the agent was given no directory of hooks"
             guard case .stopMember = command.action else {
-                return .failed(.unsupported, retryable: false, missing)
+                return .failed(
+                    .unsupported, retryable: false, "\(missing); \(Self.adviceWithoutHooks)")
             }
             // A removed etcd ends by itself, sometimes a moment later.
             return await isRunning()

@@ -5,13 +5,25 @@ package import MusterModel
 // none while a voter is away. So the old member of a replacement may have left by then.
 
 extension EtcdExecutor {
+    static let adviceWithoutHooks =
+        "install the hooks with `muster setup etcd --installation`, or give the agent --hooks"
+
+    /// A member works without hooks, so their lack matters only once it leaves.
+    static var warningWithoutHooks: NodeProblem {
+        var warning = NodeProblem(
+            .hookMissing, "the agent has no hook startMember, so the node cannot join again",
+            advice: "if it is to return, \(adviceWithoutHooks)")
+        warning.followsRemoval = true
+        return warning
+    }
+
     /// As `Executor` has it: the addresses, the way to the other members, and the hooks.
     package func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem] {
         guard let hooks = await localHooks() else {
             return [
                 NodeProblem(
                     .hookMissing, "the agent has no hooks, so it cannot start etcd",
-                    advice: "give it --hooks")
+                    advice: Self.adviceWithoutHooks)
             ]
         }
         if !hooks.missing(["startMember"]).isEmpty { return hooks.missing(Self.programs) }

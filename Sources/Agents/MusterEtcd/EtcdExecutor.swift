@@ -72,6 +72,9 @@ package final class EtcdExecutor: Executor {
     package func observe() async throws(ExecutorProblem) -> NodeObservation {
         var seen = try await observeServer()
         if !seen.blank {
+            if hooks == nil, seen.problems.contains(where: { $0.code == .serverDown }) {
+                seen.problems.append(Self.warningWithoutHooks)
+            }
             seen.problems = (seen.problems + (await slowProblems(beside: seen))).limited
         }
         return seen

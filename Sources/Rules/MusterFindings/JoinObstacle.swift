@@ -66,7 +66,9 @@ package enum JoinObstacle: Sendable {
         let missingHook = known.problems.first {
             $0.code == .hookMissing && $0.text.contains("startMember")
         }
-        let clearsDisk = change.wipes || change.kind == .replace && node == change.node
+        let wasRemoved = state.tombstones[known.identity.store] != nil
+        let clearsDisk =
+            wasRemoved || change.wipes || change.kind == .replace && node == change.node
         return checked ?? (clearsDisk ? missingHook : nil)
     }
 

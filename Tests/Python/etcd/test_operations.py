@@ -60,6 +60,19 @@ class OperationsTests(unittest.TestCase):
             self.assertEqual([row for row in muster.journal() if row["event"] == "commandFailed"], [])
             wait_for("nothing is left of it", lambda: not muster.ask("removals", "--cluster", "kv")["removals"])
 
+    def test_a_dry_run_knows_that_a_removed_member_without_hooks_cannot_return(self):
+        with Members(3) as etcd, Muster() as muster:
+            self.begin(etcd, muster)
+            server = next(each for each in etcd.servers if each is not etcd.leader())
+            muster.kill_agent(server.name)
+            words = etcd.agent(test_etcd.MUSTER, "kv", server)
+            muster.start("without-hooks", [word for word in words if word not in ("--hooks", etcd.hooks)])
+            wait_for("the agent has started", lambda: muster.ask("node", server.name, "--cluster", "kv")["start"] == "2")
+            muster.wait("kv", "group/etcd=healthy")
+            muster.run("remove", server.name, "--cluster", "kv", "--reason", "test", "--timeout", "5m")
+            wait_for("the dry run names the hook",
+                     lambda: "no hook startMember" in muster.run("add", server.name, "--cluster", "kv", "--dry-run", check=False).stdout, every=1)
+
     def adds(self, etcd, peer):
         try:
             return etcd.control("member", "add", "ghost", "--learner", f"--peer-urls={peer}")
