@@ -89,8 +89,18 @@ struct ExaminedCluster {
             state.nodes[node]?.liveness == .up && state.isMember(node)
                 && !state.isServerDown(on: node) && !hasNeverRun(node)
         }
-        let reported = state.nodes[node]?.problems.flatMap(\.unreached) ?? []
+        let reported = (state.nodes[node]?.problems ?? []).flatMap { problem in
+            problem.unreached.filter { !mayBeAboutEarlierRun(problem, of: $0) }
+        }
         return reported.filter { isRunningMember($0) && isRunningMember(node) }
+    }
+
+    /// After a node has started again, other agents need some time to withdraw their reports about its stopped server.
+    private func mayBeAboutEarlierRun(_ problem: NodeProblem, of node: NodeID) -> Bool {
+        guard let since = problem.since, let started = state.nodes[node]?.started else {
+            return false
+        }
+        return since < started && now < started + .seconds(45)
     }
 
     /// Whether a new member has shown no server yet. Its agent reports no failure, because an empty disk needs no server.

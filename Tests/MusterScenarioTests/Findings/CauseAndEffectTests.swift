@@ -120,6 +120,16 @@ import Testing
         #expect(scene.problems == ["networkPartition n5", "voterUnhealthy n2"])
     }
 
+    @Test(arguments: [false, true])
+    func `a report from before a restart shows a partition only if it lasts`(_ lasts: Bool) throws {
+        var unreached = NodeProblem(.other, "its server cannot reach n5")
+        unreached.unreached = [NodeID(unchecked: "n5")]
+        let scene = try scene(
+            after: .report(unreached, on: "n2"), "wait 5s; restart n5",
+            lasts ? "wait 60s" : "wait 1s")
+        #expect(scene.problems.contains { $0.hasPrefix("networkPartition") } == lasts)
+    }
+
     @Test func `the start of a voter is advised before a forced recovery`() throws {
         let scene = try scene(IncidentScene.threeVoters, after: "silence n2 n3; wait 15s; disk n2")
         #expect(scene.problems == ["diskLost n2", "memberDown n3"])
