@@ -3,8 +3,6 @@
 
   test_etcd_recovery.py IMAGES
 """
-import shutil
-
 import chart_case
 from etcd_case import EtcdCase
 from scenes import guide
@@ -39,10 +37,7 @@ class RecoveryTests(EtcdCase):
         self.assertEqual(self.kept(), ["yes"] * 3)
 
     def restore_a_snapshot(self):
-        self.assertEqual(self.etcd(1).execute("etcdctl", "snapshot", "save", "/var/lib/muster/snapshot.db").returncode, 0)
-        shutil.copy(self.etcd(1).pod.volumes["data"] / "snapshot.db", self.folder / "desk")
-        self.lose_volumes(0, 1, 2)
-        self.until("the first pod runs", lambda: self.etcd(0).runs("muster"))
+        self.follow("Take a snapshot")
         self.follow("Restore a snapshot")
         self.settle("restored from a snapshot")
         self.assertEqual(self.kept(), ["yes"] * 3)
