@@ -242,7 +242,9 @@ extension Agent {
                 throw .blocked(
                     NodeProblem(
                         .unobserved, "the data directory \(folder.path) does not exist",
-                        advice: "put it back; if its data is lost, create it empty"))
+                        advice:
+                            "put it back; if its data is lost, restart the agent, which creates it empty"
+                    ))
             }
             throw .replaced("the files of the agent in \(folder.path) are gone")
         }

@@ -189,9 +189,10 @@ struct GroupWords {
 
     private func recovery(from source: NodeID?) -> Remedy {
         let example = group.text == "etcd" ? " (--force-new-cluster)" : ""
+        let restore = source == nil ? ", or restore a backup if no member has data" : ""
         return Remedy(
             "if disks are lost, take a backup, force \(source?.text ?? "one member") to go on alone with the tools of the engine"
-                + "\(example), and then let Muster accept the recovered group with",
+                + "\(example)\(restore), and then let Muster accept the recovered group with",
             CommandText(.adopt(node: nil), of: context.named)
         ).asLastResort
     }

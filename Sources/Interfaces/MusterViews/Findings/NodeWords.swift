@@ -10,7 +10,7 @@ struct NodeWords {
     let node: NodeID
 
     private static let rejoining =
-        "if you add a removed node again, Muster sets its old data aside, starts its server, and lets it copy the data of the others"
+        "if you add a removed node again, Muster starts its server with a copy of the data of the others, which replaces its old data"
 
     private var symptom: Symptom { context.symptom }
     private var requests: [Remedy] { context.requests }

@@ -82,6 +82,8 @@ package struct NodeView: ResultObject {
             }
             if let serverFailure { return ("server down", serverFailure.since) }
         }
+        // The state does not keep the time at which a stop was announced.
+        if statusLabel == "stopping" { return (statusLabel, nil) }
         return (statusLabel, ifHeard(record.livenessSince))
     }
 

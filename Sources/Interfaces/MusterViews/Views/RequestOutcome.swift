@@ -94,7 +94,10 @@ package struct RequestOutcome: ResultObject {
             switch event {
             case .cluster(.policyConfigured): policyBefore = before?.policy
             case .cluster(.identified(let identity)):
-                leftBehind = before?.membersExcluded(byAdopting: identity) ?? []
+                leftBehind = (before?.membersExcluded(byAdopting: identity) ?? []).filter { node in
+                    // An empty disk has no data to which the cluster could return.
+                    before?.nodes[node].map { !$0.blank || $0.engine != nil } ?? false
+                }
             case .request(.accepted(request.id, let node)):
                 word = .accepted
                 // The request may join a change that was already in progress.

@@ -235,7 +235,8 @@ struct Moment {
         let now = call.context.now()
         if let number = UInt64(text), number > 0 {
             point = .decision(SequenceNumber(number), nil)
-        } else if let head = ExpectedHeads.head(text), head.cluster == nil {
+        } else if let head = ExpectedHeads.head(text) {
+            // The hash shows if the head is of another cluster.
             point = .decision(head.head.sequence, head.head.hash)
         } else if text.hasPrefix("offset:"), let offset = UInt64(text.dropFirst(7)) {
             point = .offset(Offset(offset))

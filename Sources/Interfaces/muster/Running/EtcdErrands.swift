@@ -23,7 +23,9 @@ enum EtcdErrands {
             if let trouble { throw CommandError(.unhealthy, "not ready: \(trouble)") }
             return .ok
         }
-        if trouble == nil { throw CommandError(.conflict, "the cluster has a majority") }
+        if trouble == nil {
+            throw CommandError(.conflict, "the cluster has a majority, so nothing was changed")
+        }
         guard let data = call.text("data"), let mark = NodeFolder.mark(in: data),
             !NodeFolder.holdsNoData(data, of: mark, EtcdDisk.engine)
         else { throw CommandError(.conflict, "--data has no data of a member") }

@@ -42,7 +42,7 @@ struct AgentInstaller {
         }
         if let unit = plan.serverUnit {
             try await systemctl("enable", unit)
-            try call.output.print("enabled \(unit), which runs only while the node is a member")
+            try call.output.print("enabled \(unit), which does nothing until Muster adds the node")
         }
         // Enabling a unit also makes systemd read all changed files.
         try await systemctl("enable", plan.agentUnit)

@@ -68,7 +68,10 @@ enum EtcdSetup {
     {
         // etcd's settings may be a copy of another member's, so they do not decide these three.
         guard let node = call.text("node"), call.text("etcd") != nil, call.text("etcd-peer") != nil
-        else { throw CommandError.usage("a new machine needs --node, --etcd and --etcd-peer") }
+        else {
+            throw CommandError.usage(
+                "no etcd runs here, so the set-up needs --node, --etcd and --etcd-peer")
+        }
         return try plan(
             of: node, try Account(name: kind.user), data: call.text("data") ?? kind.data,
             try kind.flags(call.context), call)
