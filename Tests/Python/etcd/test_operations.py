@@ -73,6 +73,19 @@ class OperationsTests(unittest.TestCase):
             wait_for("the dry run names the hook",
                      lambda: "no hook startMember" in muster.run("add", server.name, "--cluster", "kv", "--dry-run", check=False).stdout, every=1)
 
+    def test_a_stopped_server_is_reported_while_its_removal_waits(self):
+        with Members(3) as etcd, Muster() as muster:
+            self.begin(etcd, muster)
+            leaving, other = (each for each in etcd.servers if each is not etcd.leader())
+            # The leader's agent would carry the removal out.
+            muster.kill_agent(etcd.leader().name)
+            muster.run("remove", leaving.name, "--cluster", "kv", "--reason", "test", "--no-wait")
+            wait_for("the removal has begun", lambda: muster.ask("node", leaving.name, "--cluster", "kv")["membership"] == "removing")
+            for server in (leaving, other):
+                server.kill()
+            wait_for("the agent reports it",
+                     lambda: "serverDown" in [each["problem"] for each in muster.ask("node", leaving.name, "--cluster", "kv")["problems"]], every=1)
+
     def adds(self, etcd, peer):
         try:
             return etcd.control("member", "add", "ghost", "--learner", f"--peer-urls={peer}")

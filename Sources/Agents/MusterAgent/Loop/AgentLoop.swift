@@ -500,7 +500,7 @@ package struct AgentLoop: Sendable {
     private mutating func reportProblems(_ problems: [NodeProblem], returned: [NodeID] = []) {
         let record = members.record(ofStore: identity)
         // A stopped server is no problem on a node that is not a member.
-        let isMember = record.map { $0.membership == .member } ?? true
+        let isMember = record?.needsItsServer ?? true
         problemReporter.note(
             isMember ? problems : problems.filter { $0.code != .serverDown }, returned: returned,
             now: now)
@@ -713,5 +713,16 @@ extension Fact {
     /// The kind of fact, for log lines.
     fileprivate var kind: String {
         "\(self)".prefix { $0 != "(" }.description
+    }
+}
+
+extension MemberRecord {
+    /// A removal can wait for a long time, and its groups may need the node's vote for it.
+    fileprivate var needsItsServer: Bool {
+        switch membership {
+        case .member: true
+        case .removing, .leaving: groups.contains { $0.role == .voter }
+        case .known, .joining, .removed: false
+        }
     }
 }
