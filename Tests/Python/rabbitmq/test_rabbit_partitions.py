@@ -6,13 +6,14 @@
 import pathlib
 import re
 import signal
+import subprocess
 import sys
 import unittest
 
 import test_etcd
 from amqp_reader import read_stream
 from patience import PATIENCE
-from rabbit_cluster import RabbitCluster
+from rabbit_cluster import RabbitCluster, program
 from test_rabbit_unit import may_start
 from test_rabbitmq import POLICY, Muster, is_old, until
 
@@ -192,6 +193,22 @@ class PartitionTests(unittest.TestCase):
         self.victim.until_started()
         self.assertEqual(self.victim.messages("jobs"), [self.victim.name])
         until("status is well", lambda: self.muster.run("status", check=False).returncode == 0)
+
+    def test_brokers_that_wait_for_a_lost_disk_return_by_the_advice(self):
+        self.declares(self.second, "jobs")
+        for broker in self.cluster.brokers:
+            self.stops(broker)
+        self.muster.ends(self.victim)
+        for broker in (self.first, self.second):
+            broker.start()
+        self.assertIn("run `rabbitmqctl force_boot` there", self.names(f"probably waits for {self.victim.name}"))
+        self.second.kill()
+        subprocess.run([program("rabbitmqctl"), "force_boot"], env=self.second.environment(), check=True, timeout=PATIENCE)
+        self.second.start()
+        for broker in (self.second, self.first):
+            broker.until_started()
+        self.assertEqual(self.second.messages("jobs"), [self.second.name])
+        until("the queue has a majority", lambda: self.healthy() == 2)
 
     def test_two_stream_coordinators_become_one_by_the_advice(self):
         if not is_old(self.first):

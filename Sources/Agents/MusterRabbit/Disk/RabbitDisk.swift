@@ -45,6 +45,20 @@ package struct RabbitDisk: Sendable {
 
     var brokerFolder: String { folder + "/" + place(in: folder) }
 
+    /// Whether the broker has run on this disk.
+    var hasBrokerData: Bool { Self.isUsed(brokerFolder, by: node) }
+
+    /// The brokers of the cluster as Mnesia has last noted them; nil if the disk has no such list.
+    var notedBrokers: Set<String>? {
+        // The list only makes an advice more exact.
+        guard
+            let bytes = try? LocalFile.read(brokerFolder + "/cluster_nodes.config", max: 64 * 1024)
+        else { return nil }
+        let words = String(decoding: bytes, as: UTF8.self).split { "{}[],' \n".contains($0) }
+        let brokers = Set(words.filter { $0.contains("@") }.map(String.init))
+        return brokers.count > 1 ? brokers : nil
+    }
+
     var log: BrokerLog { settings.log(of: node) }
 
     /// The path of `rabbitmq.conf` if it has changed since the last start that has succeeded. Each such start

@@ -16,6 +16,8 @@ struct UnseenBroker {
     func problem(_ failure: ErlangProblem) -> NodeProblem {
         switch failure {
         case .absent(let why): problemOfAbsence(why)
+        // A service manager repeats this start, but it can never succeed.
+        case .starting where bootFailure?.kind == .replacedDisk: problemOfFailedStart
         case .starting(let why):
             problemOfRefusedStart
                 ?? (failure == .unfinishedStart
@@ -45,6 +47,13 @@ struct UnseenBroker {
         options.security.map { "; also check --rabbitmq-tls, now \($0)" } ?? ""
     }
 
+    /// The log still has an error about the data after a person has moved that data away.
+    private var bootFailure: BootFailure? {
+        guard let failure = options.disk.log.bootFailure else { return nil }
+        let isAboutData = failure.kind == .damagedData || failure.kind == .replacedDisk
+        return isAboutData && !options.disk.hasBrokerData ? nil : failure
+    }
+
     private var renewal: String {
         "keep the broker stopped, and move the folder \(options.disk.brokerFolder) to another place. Muster then starts "
             + "it empty, and it copies its quorum queues from the others. If it had the only copy of a queue, such as a "
@@ -65,7 +74,7 @@ struct UnseenBroker {
                     "if that is the broker's own file, run `chmod 400` on it; then start it, and read its log if it ends again"
             )
         }
-        if start == .failed || options.disk.log.bootFailure != nil { return problemOfFailedStart }
+        if start == .failed || bootFailure != nil { return problemOfFailedStart }
         if let file = options.disk.untriedConfiguration {
             return NodeProblem(
                 .serverDown, "\(Self.absence), and has not started since \(file) was changed",
@@ -92,7 +101,7 @@ struct UnseenBroker {
     /// It stays the same while a service manager repeats the start, so that the finding keeps its beginning.
     private var problemOfFailedStart: NodeProblem {
         let (text, log) = ("\(Self.absence), and its last start has failed", options.disk.log)
-        guard let failure = log.bootFailure else {
+        guard let failure = bootFailure else {
             return NodeProblem(
                 .serverDown, "\(text) or was interrupted",
                 advice:
@@ -148,7 +157,11 @@ struct UnseenBroker {
 
     /// While no broker works, one that starts waits for those that have stopped after it, or for a majority.
     private func problemOfUnfinishedStart(_ why: String) -> NodeProblem {
-        let others = roster.values.filter { $0.node != options.node && $0.membership == .member }
+        // A node that Muster has admitted may never have run a broker.
+        let noted = options.disk.notedBrokers
+        let others = roster.others(than: options.node).filter {
+            $0.hasQueue || noted?.contains($0.node.text) ?? true
+        }
         let absent = others.filter { record in
             record.liveness != .up || record.problems.contains { $0.text.hasPrefix(Self.absence) }
         }
@@ -164,7 +177,9 @@ struct UnseenBroker {
             "\(why), and probably waits for \(awaited.map(\.text).joined(separator: " "))",
             advice:
                 "leave the brokers that wait running, and start them again if they give up. "
-                + "Do not use `force_boot` while the missing brokers can return, because they may have newer data"
+                + "Do not use `force_boot` while the missing brokers can return, because they may have newer data. "
+                + "With Mnesia, if their disks are lost: take the waiting broker that was the last to serve clients, stop it, "
+                + "run `rabbitmqctl force_boot` there, and start it. Queues that were declared after it had stopped are lost"
         )
         problem.awaited = awaited
         return problem

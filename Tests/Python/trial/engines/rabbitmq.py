@@ -7,6 +7,7 @@ import re
 import secrets
 import struct
 import subprocess
+import time
 import urllib.error
 import urllib.request
 
@@ -72,6 +73,8 @@ class RabbitMQ(Engine):
         self.room.shared.append(PROGRAMS.resolve().parent)
         self.handling = "pause_minority" if self.chooses("pause_minority") else "autoheal"
         self.reconciles = self.chooses("reconciliation", is_offered=release() >= (3, 13))
+        # When each broker has last answered a client.
+        self.served: dict[str, float] = {}
 
     def node(self, machine: Machine) -> str:
         return f"rabbit@{machine.name}"
@@ -99,6 +102,7 @@ class RabbitMQ(Engine):
     def ask(self, machine: Machine, method: str, path: str, body: object = None, seconds: float = HURRY):
         request = urllib.request.Request(f"http://{machine.address}:15672/api/{path}", json.dumps(body).encode() if body else None, LOGIN, method=method)
         with urllib.request.urlopen(request, timeout=seconds) as answer:
+            self.served[machine.name] = time.monotonic()
             return json.loads(answer.read() or "null")
 
     def has_formed(self) -> bool:
@@ -194,7 +198,19 @@ class RabbitMQ(Engine):
                     return True
         return False
 
+    def force_boot(self, awaited: list[str]) -> bool:
+        """Starts the last working broker by force; false if an awaited one still has data."""
+        kept = [each for each in self.machines if (each.disk.folder / self.node(each) / "schema.DAT").exists()]
+        if any(self.node(each) in awaited for each in kept):
+            return False
+        last = max(kept, key=lambda each: self.served.get(each.name, 0))
+        last.shell(f"systemctl stop {self.units}; RABBITMQ_MNESIA_BASE={DATA} {program('rabbitmqctl')} force_boot; systemctl start {self.units}")
+        return True
+
     def follow(self, advice: str) -> bool:
+        awaited = re.search(r"probably waits for ((?:rabbit@m\d ?)+).*run `rabbitmqctl force_boot`", advice)
+        if awaited and self.force_boot(awaited[1].split()):
+            return True
         if f"set {RECONCILIATION} = false" in advice:
             for machine in self.machines:
                 machine.shell(f"sed -i '/^{RECONCILIATION}/d' /etc/rabbitmq/rabbitmq.conf")
