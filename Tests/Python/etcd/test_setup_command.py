@@ -81,6 +81,7 @@ class SetupTests(unittest.TestCase):
         self.machine.run("echo 'zone: a' >>/etc/muster/agent-e1.yaml")
         self.assert_changes_nothing(SETUP, 6, "agent-e1.yaml exists with other content")
         self.machine.run(f"{SETUP} --zone b --overwrite; grep -x 'zone: b' /etc/muster/agent-e1.yaml")
+        self.assertIn("are not kept: zone\n", self.machine.run(f"{SETUP} --overwrite").stderr)
 
     def test_what_is_missing_is_named(self) -> None:
         self.assert_changes_nothing(SETUP, 5, "no etcd runs")

@@ -18,13 +18,29 @@ struct AgentInstaller {
         }
     }
 
+    /// The new settings come only from the server and the options, so an earlier option or edit gets lost.
+    private func warnOfDroppedSettings() throws {
+        let file = plan.settingsFile
+        guard LocalFile.exists(file.path) else { return }
+        let kept = Set(file.text.split(whereSeparator: \.isNewline))
+        let earlier = String(decoding: try call.context.read(file.path), as: UTF8.self)
+        // A value may be a secret.
+        let names = earlier.split(whereSeparator: \.isNewline).filter { !kept.contains($0) }
+            .compactMap { $0.prefixMatch(of: /([a-z-]+):/)?.1 }
+        if names.isEmpty { return }
+        call.context.note(
+            "warning: these earlier settings are not kept: \(names.joined(separator: ", "))")
+    }
+
     func describe() throws {
+        try warnOfDroppedSettings()
         for file in plan.files { try show(file, "would write") }
         if let unit = plan.serverUnit { try call.output.print("would enable \(unit)") }
         try call.output.print("would start \(plan.agentUnit) as the user \(plan.account.name)")
     }
 
     func install() async throws {
+        try warnOfDroppedSettings()
         // The agent's user has to enter the new folders.
         umask(0o022)
         if !LocalFile.exists(plan.folder) {
