@@ -259,7 +259,7 @@ struct VerifyTests {
             let sentences = found.findings.compactMap { $0["sentence"] as? String }
             #expect(sentences.contains { $0.contains("its end was cut off") }, "\(sentences)")
             #expect(
-                found.has("inputSkipped", at: "requests/\(partition)/2", saying: "a checkpoint"),
+                found.has("inputSkipped", at: "requests/\(partition)/2", saying: "has skipped"),
                 "\(found.run.out)")
         }
     }

@@ -44,7 +44,7 @@ struct NodeConditionTests {
             options.security = try TLSFiles(authority: nil, certificate: path, key: nil)
             let seen = try await EtcdExecutor(options: options, folder: folder, hooks: nil)
                 .observe()
-            #expect(seen.problems.map(\.code) == [.serverDown, .certificateExpiring])
+            #expect(seen.problems.present.map(\.code) == [.serverDown, .certificateExpiring])
         }
     }
 

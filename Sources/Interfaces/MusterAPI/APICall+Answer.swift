@@ -33,10 +33,13 @@ extension APICall {
     private func part(
         of value: ResultValue, _ rows: ResultPath, _ next: inout HTTPRequest.Field?
     ) -> ResultValue {
-        guard case .object(let members) = value, let count = page.count else { return value }
+        guard case .object(let members) = value, page.count != nil || page.from > 0 else {
+            return value
+        }
         let part = members.map { member in
             guard [member.name] == rows.names else { return member }
             let rest = member.value.elements.dropFirst(page.from)
+            let count = page.count ?? rest.count
             if rest.count > count { next = .init("skip", "\(page.from + count)") }
             return ResultValue.Member(name: member.name, value: .array(Array(rest.prefix(count))))
         }

@@ -221,7 +221,8 @@ extension KafkaQuery {
         } else if place.replication > 1, let inSync, inSync >= place.replication {
             advise(
                 "min.insync.replicas=\(inSync) of \(place.replication) replicas",
-                "min.insync.replicas=\(place.replication / 2 + 1)",
+                place.replication == 2
+                    ? "3 replicas" : "min.insync.replicas=\(place.replication / 2 + 1)",
                 "nothing can be written while one broker is down")
         }
         if !place.leaderless.isEmpty {

@@ -85,6 +85,13 @@ class ServeTests(unittest.TestCase):
         some = json.loads(self.world.server.get("/api/v1/log?cluster=c&from=3&limit=4")[1])
         self.assertEqual(some, [row for row in rows if 3 <= int(row["seq"]) < 7])
 
+    def test_rows_can_be_skipped_without_a_limit(self):
+        def names(query):
+            return [each["node"] for each in json.loads(self.world.server.get(f"/api/v1/nodes?cluster=c{query}")[1])["nodes"]]
+
+        _, *rest = names("")
+        self.assertEqual(names("&skip=1"), rest)
+
     def test_rows_come_in_parts(self) -> None:
         # The history of n1 needs more than two decisions.
         self.world.muster("hold", "n1", "--for", "1h", "--reason", "test")

@@ -10,7 +10,8 @@ enum RequestOptions {
         CommonOptions.cluster, CommonOptions.reason, CommonOptions.principal,
         CommandOption(
             "id", value: "ID", .text,
-            "the id of the request; a repeated id has no second effect; default: a random id"),
+            "the id of the request; a repeated id has no second effect, except for a permit; default: a random id"
+        ),
         CommandOption(
             "valid-for", value: "TIME", .duration,
             "the time within which a manager must decide the request", default: "60s"),

@@ -39,7 +39,8 @@ enum UpgradeCommand {
             RequestOptions.protected, RequestOptions.riskGroup,
             CommandOption(
                 "timeout", value: "TIME", .duration,
-                "the time limit for one node, at most 24h", default: "30m"),
+                "the time limit for the work on one node, and again for its return; at most 24h",
+                default: "30m"),
             CommandOption(
                 flag: "dry-run",
                 summary: "show the remaining nodes and their refusals, and restart none"),
