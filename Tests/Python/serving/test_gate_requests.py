@@ -1,16 +1,18 @@
 #!/usr/bin/env python3
-"""Tests the requests that the gate for Kubernetes sends by itself, with a mock of the API server on this machine.
+"""Tests what the gate for Kubernetes asks of Muster and of the pods, with a mock of the API server on this machine.
 
   test_gate_requests.py MUSTER       MUSTER is the built program
 """
 import http.server
 import json
 import os
+import socket
 import ssl
 import subprocess
 import sys
 import threading
 import unittest
+import urllib.request
 
 import fleet
 import stoppable
@@ -38,6 +40,13 @@ class KubernetesHandler(http.server.BaseHTTPRequestHandler):
 
 def running_pod(name, **metadata):
     return {"metadata": {"name": name, **metadata}, "status": {"containerStatuses": [{"state": {"running": {}}}]}}
+
+
+def ready_pod(name, port):
+    return {"metadata": {"name": name, "uid": name, "labels": {"muster/cluster": "c"}},
+            "spec": {"containers": [{"name": "etcd", "ports": [{"containerPort": port}]}]},
+            "status": {"podIP": "127.0.0.1", "conditions": [{"type": "Ready", "status": "True"}],
+                       "containerStatuses": [{"name": "etcd", "ready": True, "state": {"running": {}}}]}}
 
 
 class GateRequestTests(unittest.TestCase):
@@ -71,11 +80,25 @@ class GateRequestTests(unittest.TestCase):
 
     def start_gate(self, *options):
         folder = self.world.folder
-        console, webhook = free_ports(2)
-        gate = self.world.start("serve", f"--gate=127.0.0.1:{webhook}", "--gate-cluster=c", f"--gate-secret={folder}/secret",
+        console, self.webhook = free_ports(2)
+        gate = self.world.start("serve", f"--gate=127.0.0.1:{self.webhook}", "--gate-cluster=c", f"--gate-secret={folder}/secret",
                                 f"--gate-account={folder}", f"--listen-certificate={folder}/ca.crt", f"--listen-key={folder}/ca.key",
                                 *options, port=console)
         self.addCleanup(gate.end)
+        wait_for("the gate listens", self.listens)
+
+    def listens(self):
+        with socket.socket() as client:
+            return client.connect_ex(("127.0.0.1", self.webhook)) == 0
+
+    def review(self, pod):
+        """The answer of the gate to a dry run of the pod's deletion."""
+        review = {"request": {"uid": "1", "namespace": "default", "resource": {"resource": "pods"}, "operation": "DELETE",
+                              "oldObject": pod, "dryRun": True}}
+        request = urllib.request.Request(f"https://127.0.0.1:{self.webhook}/admit/0123456789abcdef", json.dumps(review).encode(),
+                                         {"Content-Type": "application/json"})
+        with urllib.request.urlopen(request, context=ssl.create_default_context(cafile=self.world.folder / "ca.crt"), timeout=60) as answer:
+            return json.load(answer)["response"]
 
     def request(self, reason):
         """Waits for a request of the gate with this reason, and returns the last such request."""
@@ -96,6 +119,15 @@ class GateRequestTests(unittest.TestCase):
         self.kubernetes.replicas = 3
         self.world.muster("wait", "--for", "node/kv-3=removed", *WAIT)
         self.assertEqual(self.request("kv declares 3 pods")["node"], "kv-3")
+
+    def test_without_reports_a_ready_pod_counts_only_while_it_accepts_connections(self):
+        servers = [self.enterContext(socket.create_server(("127.0.0.1", 0))) for _ in range(3)]
+        self.kubernetes.pods = pods = [ready_pod(f"unseen-{number}", each.getsockname()[1]) for number, each in enumerate(servers)]
+        self.start_gate("--gate-probe=etcd")
+        self.assertTrue(self.review(pods[0])["allowed"])
+        servers[2].close()
+        self.assertRegex(self.review(pods[0])["status"]["message"], "only 1 of 3 voters .* cannot connect to unseen-2")
+        self.assertTrue(self.review(pods[2])["allowed"])
 
     def test_a_terminating_pod_gets_a_permit_that_is_extended_and_finished(self):
         self.kubernetes.pods = [running_pod("kv-1", uid="old", deletionTimestamp="2026-01-01T00:00:00Z")]

@@ -1,4 +1,6 @@
+import MusterAgent
 import MusterModel
+import MusterRuntime
 package import MusterWire
 
 /// What the gate needs of a pod.
@@ -21,6 +23,10 @@ package struct Pod: Sendable {
     /// Whether Kubernetes has announced its deletion because of a taint.
     let isDrivenOutByTaint: Bool
     private let containers: [Container]
+    /// Nil until it has one.
+    private let address: String?
+    /// The first port of each container that declares one.
+    private var ports: [String: UInt16] = [:]
 
     private struct Container {
         let name: String
@@ -59,6 +65,12 @@ package struct Pod: Sendable {
         }
         isReady = conditions?.contains { $0.type == "Ready" && $0.holds } ?? false
         isDrivenOutByTaint = conditions?.contains { $0.reason == "DeletionByTaintManager" } ?? false
+        address = try root.at("status", "podIP")?.string()
+        for container in try root.at("spec", "containers")?.array().read({ $0 }) ?? [] {
+            let declared = try container.at("ports")?.array().read { $0 }
+            let name = try container.at("name")?.string() ?? ""
+            ports[name] = try declared?.first?.at("containerPort")?.integer(UInt16.self)
+        }
     }
 
     /// Whether its kubelet has last reported a container as running. The phase does not tell that.
@@ -66,6 +78,12 @@ package struct Pod: Sendable {
 
     /// Whether Kubernetes has lost its machine. It then takes back `Ready`, and leaves the rest of the last report.
     var isOnLostMachine: Bool { !isReady && runs && containers.allSatisfy(\.isReady) }
+
+    /// `HOST:PORT` of that container; nil if it declares no port, or the pod has no address.
+    func endpoint(of container: String) -> String? {
+        guard let address, let port = ports[container] else { return nil }
+        return HostPort.text(address, port)
+    }
 
     /// Whether that container passes its probe, and the pod is to stay.
     func serves(in container: String) -> Bool {

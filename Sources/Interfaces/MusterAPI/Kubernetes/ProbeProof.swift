@@ -17,6 +17,8 @@ package struct ProbeProof {
     /// Nil if the log cannot be read, or does not know the cluster.
     let state: ClusterState?
     let now: Timestamp
+    /// The names of the ready pods to which the gate could not connect.
+    var unreached: Set<String> = []
 
     /// A pod of a dead machine stays ready for up to a minute. After twice that, only its agent is silent.
     private static let silenceOfMachine = Duration.seconds(120)
@@ -39,7 +41,14 @@ package struct ProbeProof {
         let names = staying.isEmpty ? "" : " (\(staying.map(\.name).joined(separator: ", ")))"
         return
             "without \(pod.name), only \(staying.count) of \(voterCount) voters are ready and stay\(names), "
-            + "but a quorum needs \(needed)"
+            + "but a quorum needs \(needed)\(noteOnUnreached)"
+    }
+
+    private var noteOnUnreached: String {
+        if unreached.isEmpty { return "" }
+        return
+            "; the gate cannot connect to \(unreached.sorted().joined(separator: ", ")), so check their machines, and that "
+            + "the gate may reach the first port of their container \(container)"
     }
 
     /// Whether Muster has no reports about a server that is ready, so that its own proof cannot succeed. A command
@@ -62,7 +71,7 @@ package struct ProbeProof {
     }
 
     private func counts(_ pod: Pod) -> Bool {
-        guard pod.serves(in: container) else { return false }
+        guard pod.serves(in: container), !unreached.contains(pod.name) else { return false }
         guard let known = state?.nodes[pod.node] else { return true }
         // The probe notices a removal only after some seconds.
         if state?.membership(of: pod.node) == .removed { return false }

@@ -5,7 +5,8 @@ import MusterRuntime
 ///
 /// 1. A pod that no proof counts on may go, so that the gate is never in the way of a repair.
 /// 2. Otherwise it needs a permit from Muster.
-/// 3. With `--gate-probe`, a majority of the other pods must be ready too. If Muster sees nothing, that is enough.
+/// 3. With `--gate-probe`, a majority of the other pods must be ready too.
+/// 4. If Muster sees nothing, that majority replaces the permit. Each of its pods must then accept a connection.
 actor StopJudge {
     private let permits: PodPermits
     private let size: DeclaredSize?
@@ -76,8 +77,12 @@ actor StopJudge {
             (refusal, isAnswered) = (ErrorSentence.refusingStop(after: error), false)
         }
         if let shortage { return before.isOnlyProof ? shortage : refusal ?? shortage }
-        let after = try await proof(by: container)
+        var after = try await proof(by: container)
         if let refusal, isAnswered && !after.isOnlyProof { return refusal }
+        if refusal != nil {
+            let others = after.pods.filter { $0.name != pod.name }
+            after.unreached = await PodConnections.unreached(among: others, in: container)
+        }
         // Nothing is awaited from here on, so two reviews cannot both count on each other's pod.
         if refusal != nil || pod.serves(in: container),
             let late = after.refusal(toStop: pod, besides: leaving)

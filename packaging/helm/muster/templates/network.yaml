@@ -32,5 +32,10 @@ spec:
             matchLabels: {{- $labels | nindent 14 }}
     - ports: [{port: client}]
       from: {{ toJson $clients }}
+    # While Muster cannot see the cluster, its gate counts only the pods to which it can connect.
+    - ports: [{port: client}]
+      from:
+        - podSelector:
+            matchLabels: {{- include "muster.labels" (list . "muster") | nindent 14 }}
 {{- end }}
 {{- end }}
