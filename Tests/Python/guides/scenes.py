@@ -191,6 +191,7 @@ SCENES = {
     "backtest": after("auditing", 1),
     "console": after("publishing", 3),
     "etcd-recovery": etcd_without_majority,
+    "etcd-rejoin": after("existing-etcd", 6),
     "http-api": after("publishing", 3),
     "https": two_machines,
     "operations": after("existing-etcd", 3),

@@ -24,8 +24,8 @@ struct AgentPlan {
     var options: [String: String]
     /// A unit that is enabled, and left to the hooks to start.
     var serverUnit: String?
-    /// Files of the package. A server needs them even after Muster's removal, so they are copied.
-    private var copies: [File] = []
+    /// What the server needs even after Muster's removal. So files of the package are copied.
+    var serverFiles: [File] = []
 
     init(node: String, account: Account, folder: String, options: [String: String]) throws {
         for text in [node, folder] where !Self.isPlain(text) {
@@ -45,12 +45,12 @@ struct AgentPlan {
         return File(path: "\(Self.settings)/agent-\(node).yaml", text: lines.joined())
     }
 
-    var files: [File] { [settingsFile, dropIn] + copies }
+    var files: [File] { [settingsFile, dropIn] + serverFiles }
 
     mutating func copy(_ source: String, into folder: String, mode: mode_t = 0o644) throws {
         let name = source.split(separator: "/").last ?? ""
         let text = String(decoding: try LocalFile.content(of: source, max: 1 << 20), as: UTF8.self)
-        copies.append(File(path: "\(folder)/\(name)", text: text, mode: mode))
+        serverFiles.append(File(path: "\(folder)/\(name)", text: text, mode: mode))
     }
 
     /// Adds a rule of polkit.

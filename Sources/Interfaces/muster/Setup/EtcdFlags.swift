@@ -30,6 +30,7 @@ struct EtcdFlags {
     }
 
     var name: String { values["name"] ?? "default" }
+    var data: String? { values["data-dir"] }
 
     /// The options of an agent that follow from these settings. It connects with the server's own
     /// certificate, as etcd's JSON interface does.

@@ -26,11 +26,29 @@ enum EtcdInstallation: String, CaseIterable {
     }
 
     /// Adds what the agent needs to start and stop etcd.
-    func addHooks(to plan: inout AgentPlan) throws {
+    func addHooks(to plan: inout AgentPlan, _ context: ProcessContext) throws {
         plan.options["hooks"] = Self.shipped
         plan.serverUnit = "etcd@\(plan.node)"
         try plan.copy("\(Self.shipped)/etcd@.service", into: AgentPlan.units)
         try plan.copy(dropIn, into: "\(AgentPlan.units)/etcd@.service.d")
         if user != "root" { try plan.copy(rule: "\(Self.shipped)/muster-etcd.rules") }
+        // With other data, that unit belongs to another cluster.
+        if LocalFile.exists("\(AgentPlan.units)/multi-user.target.wants/etcd.service"),
+            plan.folder == (try flags(context).data ?? data)
+        {
+            plan.serverFiles.append(Self.handover(to: plan.node))
+        }
+    }
+
+    /// Keeps the installation's own unit from starting once the hook `startMember` has run.
+    private static func handover(to node: String) -> AgentPlan.File {
+        AgentPlan.File(
+            path: "\(AgentPlan.units)/etcd.service.d/muster-\(node).conf",
+            text: """
+                # Once Muster has added this member again, the unit etcd@\(node) runs its server.
+                [Unit]
+                ConditionPathExists=!/var/lib/muster-agent/\(node)/muster-etcd.env
+
+                """)
     }
 }

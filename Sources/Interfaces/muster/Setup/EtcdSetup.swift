@@ -13,7 +13,8 @@ enum EtcdSetup {
             server's user, and starts the unit muster-agent@NODE. It does not change or restart etcd.
 
             With --installation, the agent also gets hooks that start etcd as the unit etcd@NODE. A \
-            new machine needs that, and --node, --etcd and --etcd-peer.
+            new machine needs that, and --node, --etcd and --etcd-peer. If an enabled etcd.service \
+            uses the same data, it no longer starts once Muster has started etcd@NODE.
             """,
         examples: [
             .init(
@@ -43,7 +44,7 @@ enum EtcdSetup {
                 advice: "start it if it is a member; on a new machine, give --installation")
         }
         try await check(plan, isRunning: running != nil, call)
-        try kind?.addHooks(to: &plan)
+        try kind?.addHooks(to: &plan, call.context)
         return plan
     }
 
