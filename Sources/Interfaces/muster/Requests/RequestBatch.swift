@@ -12,8 +12,7 @@ enum RequestBatch {
     /// - Returns: the exit code of the first failure.
     static func run(_ call: Invocation, _ actions: [Request.Action]) async throws -> ExitCode {
         let sent = SentRequests()
-        var timeout = call.duration(CommonOptions.timeout.name) ?? .seconds(30)
-        if case .finish? = actions.first { timeout = RequestOptions.longTimeout(call) }
+        let timeout = call.duration(CommonOptions.timeout.name) ?? .seconds(30)
         let limit = call.flag("no-wait") ? nil : timeout
         let isAlone = actions.count == 1
         let runs = try actions.map { action in

@@ -64,8 +64,7 @@ extension RequestCommands {
         discussion: """
             This ends the permit that you got with hold, but not at once. The node must first be seen \
             healthy, and stay so for --settle without a restart. A shutdown that systemd has \
-            scheduled is waited for, too. Exit code 0 means that the permit has ended in this way. \
-            The command waits for an hour, or for --timeout.
+            scheduled is waited for, too. Exit code 0 means that the permit has ended in this way.
 
             Only the owner of a permit can finish it. If you have several permits of the node, name \
             one with --permit. Its id is the id of the request that got it.
@@ -74,7 +73,11 @@ extension RequestCommands {
             .init("finish n3", "wait until n3 has been healthy for 30 seconds"),
             .init("finish n3 --reboots", "also wait until its machine has booted again"),
         ],
-        options: [RequestOptions.permit, RequestOptions.settle, RequestOptions.reboots]
+        options: [
+            RequestOptions.permit, RequestOptions.settle, RequestOptions.reboots,
+            CommandOption(
+                "timeout", value: "TIME", .duration, "the maximum waiting time", default: "1h"),
+        ]
     ) { call in
         let settling = try RequestOptions.settling(call)
         return try nodes(call).map {

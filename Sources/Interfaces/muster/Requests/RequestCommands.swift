@@ -225,7 +225,12 @@ enum RequestCommands {
             .init("drain n3 --dry-run", "check whether the other nodes are enough"),
             .init("drain n3 --reason upgrade", "empty n3"),
         ],
-        options: [RequestOptions.belowFloor, RequestOptions.held]
+        options: [
+            CommandOption(
+                flag: RequestOptions.belowFloor.name,
+                summary: "has no effect: a drain always needs enough other nodes"),
+            RequestOptions.held,
+        ]
     ) { call in try nodes(call).map { .drain(node: $0) } }
 
     private static let move = command(
@@ -342,9 +347,11 @@ enum RequestCommands {
         arguments: [CommandArgument] = [CommonOptions.nodes], options: [CommandOption] = [],
         actions: @escaping @Sendable (Invocation) throws -> [Request.Action]
     ) -> Command {
-        Command(
+        let common = RequestOptions.all.filter { each in !options.contains { $0.name == each.name }
+        }
+        return Command(
             name, summary, discussion: discussion, examples: examples, arguments: arguments,
-            options: options + RequestOptions.all,
+            options: options + common,
             exitCodes: [
                 .notFound, .conflict, .notPermitted, .timedOut, .interrupted, .terminated,
             ], result: .page(RequestOutcome.self, name: "request")

@@ -68,22 +68,18 @@ enum RequestOptions {
         flag: "wait",
         summary: "with a permit: ask until the node may stop, for an hour or for --timeout")
 
-    /// How long the command waits for its turn to get a permit.
+    /// How long the command waits for its turn to get a permit: an hour, unless a timeout is given.
     static func patience(of call: Invocation) -> Duration {
-        call.flag(wait.name) ? longTimeout(call) : .zero
+        guard call.flag(wait.name) else { return .zero }
+        let option = CommonOptions.timeout.name
+        if case .builtIn = call.configuration[option].origin { return .seconds(3600) }
+        return call.duration(option) ?? .zero
     }
 
     static func settling(_ call: Invocation) throws -> Duration {
         let settling = call.duration(settle.name) ?? Permit.Finish.settlingDefault
         guard settling <= .seconds(3600) else { throw CommandError.usage("--settle is at most 1h") }
         return settling
-    }
-
-    /// The time limit of a command that waits for other people's work: an hour, unless it is given.
-    static func longTimeout(_ call: Invocation) -> Duration {
-        let option = CommonOptions.timeout.name
-        if case .builtIn = call.configuration[option].origin { return .seconds(3600) }
-        return call.duration(option) ?? .zero
     }
 
     /// The overrides of requests that take a node out.
