@@ -80,6 +80,13 @@ class PartitionTests(unittest.TestCase):
         broker.signal(signal.SIGTERM)
         broker.process.wait(PATIENCE)
 
+    def restarts_with_permit(self, broker):
+        answer = self.asks_to_stop(broker, "--wait")
+        self.assertEqual(answer.returncode, 0, answer.stdout + answer.stderr)
+        self.stops(broker)
+        broker.start()
+        broker.until_started()
+
     def test_the_advice_ends_a_partition_and_loses_no_message(self):
         self.declares(self.victim, "older")
         self.declares(self.victim, "events", **{"x-queue-type": "stream", "x-initial-cluster-size": 3})
@@ -113,6 +120,46 @@ class PartitionTests(unittest.TestCase):
         self.victim.until_started()
         until("status is well", lambda: self.muster.run("status", check=False).returncode == 0)
         self.assertEqual([self.second.messages(name) for name in ("older", "twin")], [[self.victim.name], [self.first.name]])
+
+    def test_a_broker_whose_mnesia_has_ended_is_no_side_and_gets_its_restart(self):
+        self.declares(self.second, "kept")
+        self.cuts()
+        self.repairs_network()
+        self.second.evaluate("mnesia:stop()")
+        self.assertIn(f"`muster hold {self.second.name} --until-back", self.names("Mnesia has ended"))
+        self.assertNotIn(f"{self.first.name}: a partition", self.names(f"{self.victim.name} suspend_listeners"))
+        self.restarts_with_permit(self.second)
+        self.muster.run("finish", self.second.name, "--settle", "0s", "--timeout", "5m")
+        self.assertEqual(self.second.messages("kept"), [self.second.name])
+
+    def test_sides_that_a_restart_has_linked_stay_two_sides(self):
+        self.cuts()
+        owners = {"left": self.first, "right": self.victim}
+        for name, broker in owners.items():
+            self.declares(broker, name)
+        self.repairs_network()
+        self.names("queues of its own, such as right")
+        self.stops(self.second)
+        self.second.start()
+        self.second.until_started()
+        self.assertEqual(len(self.first.evaluate("mnesia:system_info(running_db_nodes)")), 3)
+        # Without RabbitMQ's list of partitions, only the queues show the sides.
+        for broker in owners.values():
+            broker.evaluate("exit(whereis(rabbit_node_monitor), kill)")
+
+        # Mnesia chooses the side from which the restarted broker copies.
+        name = re.search(r"without merging them, and it has queues of its own, such as (\w+)", self.names("without merging"))[1]
+        until("the queue has its members", lambda: self.healthy() == 3)
+        for broker in self.cluster.brokers:
+            self.assert_refused(broker, "has other metadata", RECKLESS)
+        self.victim = owners.pop(name)
+        self.assertEqual(self.victim.messages(name), [self.victim.name])
+        self.victim.control("delete_queue", name)
+        self.follows(self.names("suspend_listeners"))
+        self.restarts_with_permit(self.victim)
+        until("status is well", lambda: self.muster.run("status", check=False).returncode == 0)
+        ((name, owner),) = owners.items()
+        self.assertEqual(self.victim.messages(name), [owner.name])
 
     def test_a_broker_that_reaches_nobody_stops_only_if_its_queues_are_given_up(self):
         self.cuts()

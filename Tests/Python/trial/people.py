@@ -234,6 +234,8 @@ class Person:
                 line = line.replace("NAME", next(iter(reversed(re.findall(r"\b(?:single|replicated|stream|transient)\d+", sentence))), "NAME"))
             if line.startswith("hold ") and "--until-back" in line:
                 self.restart([self.installation.machine(line.split()[1])])
+                for ending in re.findall(r"`muster (finish [^`]+)`", sentence):
+                    self.insist(f"{ending} --no-wait")
                 return
             self.muster(f"{line} --timeout 10s")
             if line.startswith("drain ") and not self.is_over.is_set():

@@ -42,6 +42,7 @@ final class BrokerClient: Sendable {
         let answer = try await call(
             "observe", .integer(Int64(Self.limit / .milliseconds(1))))
         if answer == .atom("stopped") { throw .starting(Self.stopped) }
+        if answer == .atom("without_mnesia") { throw .endedMnesia }
         if answer == .atom("booting") { throw .unfinishedStart }
         return try Self.read { () throws(ErlangTerm.Mismatch) in try BrokerSight(answer) }
     }
@@ -50,6 +51,7 @@ final class BrokerClient: Sendable {
     func check() async throws(ErlangProblem) -> BrokerCheck {
         let answer = try await call("check", .integer(Int64(Self.checkLimit / .milliseconds(1))))
         if answer == .atom("stopped") { throw .starting(Self.stopped) }
+        if answer == .atom("without_mnesia") { throw .endedMnesia }
         if case .tuple(let fields) = answer, fields.count == 2, fields[0] == .atom("failed") {
             throw .failed(fields[1].sentence)
         }

@@ -39,6 +39,8 @@ package struct BrokerSight: Hashable, Sendable {
         case forgottenStream = "forgotten_stream"
         /// Other brokers run a stream coordinator beside the one that this broker leads.
         case secondCoordinator = "second_coordinator"
+        /// Another broker has more or fewer queues in its copy of Mnesia.
+        case otherQueueCount = "other_queue_count"
         /// RabbitMQ restarts brokers after a partition, whatever queues they lose.
         case autoheal
         /// The folder of a quorum queue's member is missing, so no restart brings that member back.

@@ -25,10 +25,14 @@ struct MetadataSplit: Sendable {
     private let unsharedQueues: [Harm]
     /// The queues that this side could have declared alone. An unreached broker may lack each of them.
     private let localQueues: [Harm]
+    /// Whether changes reach another side too, as `hidden_split.erl` explains.
+    private let isLinked: Bool
     /// The brokers of `otherSides` whose agents are away.
     private let unwatched: [NodeID]
     /// The queues that this broker had when it last shared its metadata; empty if that is not known.
     var olderQueues: Set<String> = []
+    /// False if a later comparison has failed. The sides and their queues may have changed since.
+    var isCurrent = true
 
     /// How each problem of a broker that has to restart begins.
     fileprivate static let opening = "a partition of the network has cut the broker"
@@ -40,7 +44,7 @@ struct MetadataSplit: Sendable {
         throws(ErlangTerm.Mismatch)
     {
         if term == .atom("none") { return nil }
-        let fields = try term.fields(6)
+        let fields = try term.fields(7)
         side = try fields[0].nodes().sorted()
         for entry in try fields[1].elements() {
             let pair = try entry.fields(2)
@@ -53,9 +57,13 @@ struct MetadataSplit: Sendable {
         openBrokers = try fields[3].nodes().sorted()
         unsharedQueues = try Self.losses(fields[4])
         localQueues = try Self.losses(fields[5])
+        isLinked = fields[6] == .atom("true")
         unwatched = otherSides.keys.filter { roster[$0]?.liveness != .up }
         if otherSides.isEmpty, unreached.isEmpty { return nil }
     }
+
+    /// Whether a broker with another copy answers.
+    var hasOtherSide: Bool { !otherSides.isEmpty }
 
     /// What a restart would delete, or may delete.
     var losses: [Harm] { endangeredQueues.merged }
@@ -109,6 +117,7 @@ struct MetadataSplit: Sendable {
     /// The next step with which the broker returns to the other side; nil if its own side stays.
     func problem(of broker: NodeID, restart: String) -> NodeProblem? {
         guard hasToYield else { return warningAboutUnreached ?? warningAboutUnwatched }
+        guard isCurrent else { return Self.problemOfFailedComparison }
         let isOpen = openBrokers.contains(broker)
         if isOpen, unsharedQueues.isEmpty, !unreached.isEmpty {
             return Self.problemOfPartition(
@@ -128,16 +137,23 @@ struct MetadataSplit: Sendable {
                 : Self.problemOfPartition(". The broker is closed to clients", advice: restart)
         }
         let reopening = isOpen ? "" : "run `\(broker.rabbitmqctl) resume_listeners`, "
+        let link = isLinked ? ", a restart has linked the sides without merging them" : ""
+        let namesakes = isLinked ? " and those of the same name on other brokers" : ""
         return NodeProblem(
             .alarm,
-            "\(Self.opening) \(broker) off from RabbitMQ's cluster, and it has "
+            "\(Self.opening) \(broker) off from RabbitMQ's cluster\(link), and it has "
                 + "queues of its own, such as \(Self.firstNames(unsharedQueues).joined(separator: " "))",
             advice:
                 "the other brokers do not know these queues, and a restart would delete their messages. So keep "
-                + "publishers away from it, \(reopening)let consumers empty these queues, and delete each of them there "
+                + "publishers away, \(reopening)let consumers empty these queues\(namesakes), and delete each of them there "
                 + "with `\(broker.rabbitmqctl) delete_queue NAME`. The broker then needs a restart"
         ).preventingStart
     }
+
+    private static let problemOfFailedComparison = problemOfPartition(
+        ". The other side does not say now which queues it has",
+        advice: "leave this broker running, and first follow the findings about the other brokers"
+    ).preventingStart
 
     private var warningAboutUnreached: NodeProblem? {
         if unreached.isEmpty || ownQueueNames.isEmpty { return nil }

@@ -16,6 +16,8 @@ package enum ErlangProblem: Error, Hashable, Sendable {
 
     /// RabbitMQ has begun its start, and has not ended it.
     static let unfinishedStart = starting("RabbitMQ is still starting")
+    /// RabbitMQ runs without its metadata store, and cannot say anything about its queues.
+    static let endedMnesia = silent("its database Mnesia has ended, as it does on a full disk")
 }
 
 extension ErlangProblem: CustomStringConvertible {

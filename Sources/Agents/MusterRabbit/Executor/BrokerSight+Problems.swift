@@ -84,6 +84,7 @@ extension BrokerSight {
                 && group.members.contains { connected.contains($0) && group.applied[$0] == nil }
         }
         return isAnyApart || !partitioned.isEmpty || !hasMajority(seenBy: own)
+            || defects.contains(.otherQueueCount)
     }
 
     private static let warningAboutAutoheal = NodeProblem(

@@ -19,12 +19,14 @@ struct ProtectionMemory: Sendable {
         var sight = sight
         sight.streams.removeAll { split?.isOutdated(about: $0.nodes) == true }
         let groups =
-            noteOwnGroups(sight, now: now) + noteStreams(sight, of: own, now: now)
+            noteOwnGroups(sight, during: split, now: now) + noteStreams(sight, of: own, now: now)
             + sight.classics.map(\.protected)
         return split?.marking(groups) ?? groups
     }
 
-    private mutating func noteOwnGroups(_ sight: BrokerSight, now: Duration) -> [ProtectedGroups] {
+    private mutating func noteOwnGroups(
+        _ sight: BrokerSight, during split: MetadataSplit?, now: Duration
+    ) -> [ProtectedGroups] {
         let earlier = ownGroups
         ownGroups = [:]
         return sight.ownGroups.map { group in
@@ -35,9 +37,11 @@ struct ProtectionMemory: Sendable {
             progress.note(position, reached: group.applied, silent: group.silent, now: now)
             ownGroups[group.kind] = progress
             let copies = progress.copies
-            let behind = Self.expected(in: group, among: sight.nodes).filter {
+            var behind = Self.expected(in: group, among: sight.nodes).filter {
                 !copies.contains($0)
             }
+            // The side that stays never takes this side's metadata, so its permits would never end.
+            if group.needed == 0 { behind.removeAll { split?.isOutdated(about: [$0]) == true } }
             return group.kind.group(nil, copies: copies, behind: behind, needed: group.needed)
         }
     }

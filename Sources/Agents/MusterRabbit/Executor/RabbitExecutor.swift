@@ -121,7 +121,8 @@ package final class RabbitExecutor: Executor {
     private func split(of sight: BrokerSight, among roster: SortedMap<NodeID, MemberRecord>) async
         -> MetadataSplit?
     {
-        let maySplit = sight.maySplit(seenBy: options.node)
+        let maySplit =
+            sight.maySplit(seenBy: options.node) || splitMemory.lastSplit?.hasOtherSide == true
         do throws(ErlangProblem) {
             let split =
                 maySplit ? try await client.split(among: roster, patience: .seconds(2)) : nil
@@ -132,6 +133,7 @@ package final class RabbitExecutor: Executor {
             }
         } catch {
             // The check before a restart asks again, and refuses if it gets no answer.
+            splitMemory.noteFailedComparison()
         }
         return splitMemory.lastSplit
     }
@@ -260,7 +262,7 @@ package final class RabbitExecutor: Executor {
     ) async throws(ExecutorProblem) -> NodeObservation {
         let isStarting = failure == .unfinishedStart
         // Without the log, the general advice is still right.
-        let others = isStarting ? try? await roster() : nil
+        let others = isStarting || failure == .endedMnesia ? try? await roster() : nil
         let problem = UnseenBroker(
             options: options, isKnown: folder.mark.engine != nil, cookies: cookies,
             roster: others ?? SortedMap(),

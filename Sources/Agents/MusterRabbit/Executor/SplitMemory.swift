@@ -68,6 +68,11 @@ final class SplitMemory: Sendable {
         }
     }
 
+    /// Keeps what a start would delete, but takes the last answer no longer as a ground for advice.
+    func noteFailedComparison() {
+        state.withLock { $0.split?.isCurrent = false }
+    }
+
     /// The problem of a broker that has ended or hangs. Its usual advice would delete the unshared queues.
     func guarding(_ problem: NodeProblem) -> NodeProblem {
         guard case let names = note.unsharedNames, !names.isEmpty else { return problem }

@@ -1,3 +1,4 @@
+internal import MusterAgent
 internal import MusterModel
 internal import MusterWire
 
@@ -29,6 +30,7 @@ struct UnseenBroker {
                 advice:
                     "install the Erlang that the broker uses, and let the agent's user run its `erl`\(alsoTLS)"
             )
+        case .silent(let why) where failure == .endedMnesia: problemOfEndedMnesia(why)
         case .silent(let why):
             NodeProblem(
                 .serverSilent, "the broker does not work: \(why)",
@@ -58,6 +60,17 @@ struct UnseenBroker {
         "keep the broker stopped, and move the folder \(options.disk.brokerFolder) to another place. Muster then starts "
             + "it empty, and it copies its quorum queues from the others. If it had the only copy of a queue, such as a "
             + "classic one, Muster reports that and waits for you"
+    }
+
+    /// The restart needs a permit, because the broker's members of quorum queues may still vote. Muster
+    /// counts a stop only if it has seen the server work before, so the owner has to end that permit.
+    private func problemOfEndedMnesia(_ why: String) -> NodeProblem {
+        let (node, cluster) = (options.node, roster[options.node]?.cluster)
+        return NodeProblem(
+            .serverSilent, "the broker runs, but \(why)",
+            advice:
+                "make sure that its disk has free space. Then \(NodeProblem.adviceToRestart(node, in: cluster)). "
+                + "Afterwards run `\(CommandText("finish", node.text, of: cluster))`")
     }
 
     private func problemOfAbsence(_ why: String) -> NodeProblem {

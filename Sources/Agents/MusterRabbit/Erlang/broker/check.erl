@@ -5,9 +5,10 @@
 %%% coordinator, and at the metadata store if that is Khepri.
 
 check(Limit) ->
-  case rabbit:is_booted() of
-    true -> within(Limit, {failed, <<"it does not end in time">>}, fun check_booted/0);
-    false -> stopped
+  case condition(node()) of
+    working -> within(Limit, {failed, <<"it does not end in time">>}, fun check_booted/0);
+    without_mnesia -> without_mnesia;
+    _ -> stopped
   end.
 
 check_booted() ->
@@ -42,10 +43,8 @@ is_persistent(Q) ->
 %% the network by a minute, so each one has to answer.
 answering(Brokers) ->
   Nodes = running(Brokers, none) -- partitions(),
-  Ask = fun(Node) ->
-    within(5000, false, fun() -> erpc:call(Node, rabbit, is_running, []) end)
-  end,
-  [Node || {Node, true} <- lists:zip(Nodes, each(Ask, Nodes))].
+  Ask = fun(Node) -> within(5000, silent, fun() -> condition(Node) end) end,
+  [Node || {Node, working} <- lists:zip(Nodes, each(Ask, Nodes))].
 
 %% RabbitMQ objects to a queue that is just being declared or deleted, and its check may fail
 %% because of such a stream. Under steady traffic there is always one. So it is asked once more,

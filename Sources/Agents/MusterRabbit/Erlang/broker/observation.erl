@@ -13,13 +13,25 @@
 %% pile up, and none would end in time.
 observe(Limit) ->
   {ok, End} = timer:kill_after(Limit + 1000),
-  Sight = case {rabbit:is_booted(), rabbit:is_booting()} of
-    {true, _} -> sight();
-    {false, true} -> booting;
-    {false, false} -> stopped
+  Sight = case condition(node()) of
+    working -> sight();
+    Other -> Other
   end,
   timer:cancel(End),
   Sight.
+
+%% Only a working broker may be asked about its cluster. A full disk can end Mnesia while RabbitMQ goes
+%% on, and Mnesia then names all brokers that it reaches as if they shared its metadata.
+condition(Node) ->
+  case erpc:call(Node, rabbit, is_booted, []) of
+    true -> case has_metadata_store(Node) of true -> working; false -> without_mnesia end;
+    false -> case erpc:call(Node, rabbit, is_booting, []) of true -> booting; false -> stopped end
+  end.
+
+%% A broker stops Mnesia while it moves its metadata to Khepri.
+has_metadata_store(Node) ->
+  (catch erpc:call(Node, mnesia, system_info, [is_running])) =:= yes orelse
+    erpc:call(Node, rabbit_feature_flags, is_enabled, [khepri_db, non_blocking]) =/= false.
 
 %% The records of disks say on which disks the members are only if they were valid all the time.
 sight() ->
@@ -138,6 +150,7 @@ defects(All) ->
   [start_blocker || blocks_starts(All)] ++ [raft_ended || has_raft_ended()] ++
     [forgotten_stream || has_forgotten_stream(All)] ++
     [second_coordinator || has_second_coordinator()] ++
+    [other_queue_count || has_other_queue_count()] ++
     [autoheal || heals_by_restarts()] ++
     [member_without_files || lists:any(fun lacks_files/1, All)] ++
     [virtual_host_down || has_stopped_virtual_host()] ++

@@ -12,8 +12,9 @@ split_of_mnesia(Limit) ->
   Connected = running(nodes_known(), node()),
   Ask = fun(Node) -> within(Limit, silent, fun() -> standing(Node) end) end,
   Answers = lists:zip(Connected, each(Ask, Connected)),
-  {Side, _} = Own = standing(node()),
-  Working = [{node(), Own} | [Each || {_, {[_ | _], _}} = Each <- Answers]],
+  {Linked, _} = Own = standing(node()),
+  [{_, {Side, _}} | _] = Working =
+    without_diverged([{node(), Own} | [Each || {_, {[_ | _], _}} = Each <- Answers]]),
   Apart = [{Node, Others} || {Node, {Others, _}} <- Working, not lists:member(Node, Side)],
   Stopped = [Node || {Node, stopped} <- Answers],
   Silent = [Node || not pauses_without_others(),
@@ -26,15 +27,20 @@ split_of_mnesia(Limit) ->
       Queues = [Q || Q <- durable_queues(), is_classic_on(Q, node()) orelse has_replica_here(Q)],
       Reached = Side -- Silent,
       {Reached, Apart, Silent, Open, named(unshared(Queues, proplists:get_keys(Apart))),
-        named([Q || Q <- Queues, works_within(Q, Reached)])}
+        named([Q || Q <- Queues, works_within(Q, Reached)]), Linked =/= Side}
   end.
 
-%% The brokers with which a broker shares its metadata, and whether clients can use it. A broker
+without_diverged(Standings) ->
+  Diverged = diverged([Node || {Node, _} <- Standings]),
+  [{Node, {Others -- proplists:get_all_values(Node, Diverged), IsOpen}}
+    || {Node, {Others, IsOpen}} <- Standings].
+
+%% The brokers to which Mnesia has linked a broker, and whether clients can use it. A broker
 %% that is starting must not be asked for more, as `require_booted` explains.
 standing(Node) ->
-  case erpc:call(Node, rabbit, is_booted, []) of
-    true -> {erpc:call(Node, mnesia, system_info, [running_db_nodes]), is_open(listeners(Node))};
-    false -> stopped
+  case condition(Node) of
+    working -> {erpc:call(Node, mnesia, system_info, [running_db_nodes]), is_open(listeners(Node))};
+    _ -> stopped
   end.
 
 listeners(Node) -> maps:values(erpc:call(Node, ranch, info, [])).
