@@ -18,6 +18,8 @@ import unittest
 import debian_root
 import stoppable
 from patience import PATIENCE, free_ports
+from reader import Reader, Terminal
+from transcript import Page
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 PROGRAM = "muster"
@@ -101,12 +103,17 @@ class Debian12Tests(TemporaryFolderTests):
         # This machine may use a snapshot of the archive. Its apt then knows that the dates are old.
         (self.debian / "etc/apt/apt.conf.d/50dates").write_text(run("apt-config", "dump", "Acquire::Check-Valid-Until", "Acquire::Check-Date"))
 
+    def entrance(self):
+        """The words before a command that is to run in the Debian, and its environment."""
+        proxies = {name: value for name, value in os.environ.items() if name.lower().endswith("_proxy")}
+        return (["unshare", "--mount", "--pid", "--fork", "--kill-child", "--root", self.debian, "--mount-proc"],
+                {**proxies, "PATH": "/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root", "LC_ALL": "C.UTF-8",
+                 "DEBIAN_FRONTEND": "noninteractive"})
+
     def inside(self, command, seconds=600):
         """Runs a shell command in the Debian, as root."""
-        environment = {name: value for name, value in os.environ.items() if name.lower().endswith("_proxy")}
-        return run("unshare", "--mount", "--pid", "--fork", "--kill-child", "--root", self.debian, "--mount-proc", "/bin/sh", "-ec", command,
-                   seconds=seconds, env={**environment, "PATH": "/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root",
-                                         "LC_ALL": "C.UTF-8", "DEBIAN_FRONTEND": "noninteractive"})
+        words, environment = self.entrance()
+        return run(*words, "/bin/sh", "-ec", command, seconds=seconds, env=environment)
 
     def apt(self, words):
         # With this PATH, the packages' scripts use the systemctl of the test.
@@ -150,6 +157,11 @@ class Debian12Tests(TemporaryFolderTests):
             finally:
                 server.kill()
         self.assertIn('"clusters"', answer)
+
+    def test_the_guide_installs_and_removes_it(self):
+        shutil.copy(PACKAGE, self.debian)
+        with Terminal(*self.entrance()) as terminal:
+            Reader({"n1": terminal}).follow(Page(ROOT / "docs/guides/installing.md"))
 
     def test_it_is_installed_runs_is_upgraded_and_is_removed(self):
         shutil.copy(PACKAGE, self.debian / "tmp/muster.deb")
