@@ -63,7 +63,8 @@ struct EtcdView: Sendable {
                 "\(node(of: member)) was added to etcd with the peer URL \(member.peers.joined(separator: ", ")), "
                     + "but no server has ever started as that member",
                 advice:
-                    "if that URL is right, start etcd there with an empty data directory, and then its agent"
+                    "if that URL is right, start etcd there with the settings that `etcdctl member add` has printed, and then its agent. "
+                    + "The server needs an empty data directory, so move any data there away, and keep it"
             )
             problem.awaited = [node(of: member)]
             return problem

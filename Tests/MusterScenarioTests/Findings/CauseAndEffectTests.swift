@@ -211,6 +211,12 @@ import Testing
         #expect(scene.problems == [])
     }
 
+    @Test func `a former member that founds another cluster has a notice`() throws {
+        let scene = try scene(
+            IncidentScene.fiveVoters, after: "hand remove n5; wait 30s; anew n5 other")
+        #expect(scene.text.contains("the former member n5 now has the data of another cluster"))
+    }
+
     @Test func `a dead node does not explain why its successor rejects replicas`() throws {
         let scene = try scene(
             IncidentScene.placed, after: "up n4; defect n4 rejects; silence n3; wait 5m")

@@ -63,6 +63,19 @@ import Testing
         }
     }
 
+    @Test func `why names the later of two removals of one disk`() async throws {
+        try await withHealthyLog { scene in
+            try await scene.play(["up n4; wait 1m; request remove n4; wait 1m"])
+            let byHand = /^n4 was removed at \S+ in the engine itself/
+            #expect(try await !scene.run(["why", "n4"]).contains(byHand))
+            try await scene.play([
+                "request pause; hand add n4 g1; wait 30s; hand remove n4 g1; wait 30s"
+            ])
+            let why = try await scene.run(["why", "n4"])
+            #expect(why.contains(byHand), "\(why)")
+        }
+    }
+
     private func withHealthyLog(_ body: (LogScene) async throws -> Void) async throws {
         try await TemporaryFolder.with { folder in
             let scene = try await LogScene(path: folder.path + "/muster.db")

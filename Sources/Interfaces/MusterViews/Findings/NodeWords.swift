@@ -118,6 +118,13 @@ struct NodeWords {
                         ? []
                         : ["if a removed machine is not to return, start a new node in its place"]),
                 detail: requests.isEmpty ? nil : Self.rejoining)
+        case .hasLeftForOtherCluster(let id):
+            Wording(
+                "the former member \(node) now has the data of another cluster, with the id \(Self.quoted(clusterID: id))",
+                [
+                    "if that is intended, stop its agent",
+                    "otherwise keep clients away from its server, save what they have written there, and stop it",
+                ], detail: "What clients write to that server does not reach this cluster")
         case .held(let hold): held(hold)
         case .permitted(let permit): permitted(permit)
         }

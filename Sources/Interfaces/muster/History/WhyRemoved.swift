@@ -18,7 +18,11 @@ struct WhyRemoved {
         let isComing = state.changes[node].map { !$0.kind.isRemoval } ?? false
         if state.isMember(node) || isComing { return nil }
         let stores = state.tombstones.filter { $0.value.node == node }
-        guard let last = stores.max(by: { $0.value.at < $1.value.at })?.value else { return nil }
+        guard var last = stores.max(by: { $0.value.at < $1.value.at })?.value else { return nil }
+        // A disk keeps its first tombstone, even if somebody adds it by hand and removes it again.
+        if let exit = entries.last(where: showsExitByOtherMeans)?.decision.at, exit > last.at {
+            last = Tombstone(node: node, reason: .external, at: exit, stopped: false)
+        }
         return "\(node.text) was removed at \(Messages.moment(departure(before: last.at))) "
             + reason(last) + runningAgent
     }
@@ -90,6 +94,13 @@ struct WhyRemoved {
             }
         }
         return nil
+    }
+
+    private func showsExitByOtherMeans(_ entry: HistoryEntry) -> Bool {
+        entry.decision.events.contains {
+            guard case .group(.driftDetected(_, _, let vanished, _)) = $0 else { return false }
+            return vanished.contains(node)
+        }
     }
 
     private func last<Value>(_ value: (Event) -> Value?) -> Value? {

@@ -46,6 +46,8 @@ package enum NodeCondition: Sendable {
     /// - Parameter isNeeded: whether a group has too few voters.
     case needsRequestToRejoin(Refusal, isNeeded: Bool)
     case removedByOthers
+    /// It was removed, and has started with the data of this other cluster since.
+    case hasLeftForOtherCluster(String)
     case held(Interval)
     case permitted(Permit)
 
@@ -83,7 +85,7 @@ struct NodeSymptoms {
                 symptomOfEmptyDisk(of: node),
                 symptomOfAgentOnOtherDisk(of: node), symptomOfRefusedRejoin(of: node),
                 symptomOfIdentityConflict(of: node),
-                symptomOfWrongData(of: node),
+                symptomOfWrongData(of: node) ?? symptomOfOtherCluster(on: node),
             ]
             return symptomsOfSeparateGroups(of: node) + possibleSymptoms.compactMap(\.self)
                 + symptomsOfHolds(of: node)
@@ -311,6 +313,17 @@ struct NodeSymptoms {
             nodes: [node] + voters, since: stray.since
         )
         .advising(examined.advice(on: .stray(node))).blocking([], by: stray.refusal(of: node))
+    }
+
+    /// Only a notice, because somebody may use the machine for another cluster on purpose.
+    private func symptomOfOtherCluster(on nodeState: NodeState) -> Symptom? {
+        let node = nodeState.identity.node
+        guard let foreign = state.refusalIfForeignData(nodeState), nodeState.liveness == .up,
+            let removal = state.newestTombstone(of: node), nodeState.started > removal.at
+        else { return nil }
+        return Symptom(
+            .nodeOutside, of: node, .hasLeftForOtherCluster(foreign.text), .notice,
+            since: nodeState.started)
     }
 
     private func symptomOfWrongData(of nodeState: NodeState) -> Symptom? {
