@@ -16,7 +16,7 @@ import urllib.request
 
 import fleet
 import stoppable
-from patience import free_ports, wait_for
+from patience import PATIENCE, free_ports, wait_for
 from served import WAIT, World
 
 MUSTER = "muster"
@@ -97,7 +97,7 @@ class GateRequestTests(unittest.TestCase):
                               "oldObject": pod, "dryRun": True}}
         request = urllib.request.Request(f"https://127.0.0.1:{self.webhook}/admit/0123456789abcdef", json.dumps(review).encode(),
                                          {"Content-Type": "application/json"})
-        with urllib.request.urlopen(request, context=ssl.create_default_context(cafile=self.world.folder / "ca.crt"), timeout=60) as answer:
+        with urllib.request.urlopen(request, context=ssl.create_default_context(cafile=self.world.folder / "ca.crt"), timeout=PATIENCE) as answer:
             return json.load(answer)["response"]
 
     def request(self, reason):
