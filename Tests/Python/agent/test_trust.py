@@ -63,7 +63,8 @@ class TrustTests(unittest.TestCase):
         self.openssl("rehash", system)
         (system / "ca-certificates.crt").write_text(public)
         subprocess.run(["mount", "--bind", system, SYSTEM], check=True)
-        self.addCleanup(subprocess.run, ["umount", SYSTEM], check=True)
+        # The agents still run then, and may have a certificate open.
+        self.addCleanup(subprocess.run, ["umount", "--lazy", SYSTEM], check=True)
         for name in ("SSL_CERT_FILE", "SSL_CERT_DIR"):
             self.muster.environment.pop(name, None)
 
