@@ -63,10 +63,10 @@ import Testing
         }
     }
 
-    @Test func `why names the later of two removals of one disk`() async throws {
+    @Test func `why says that a removed disk was a member again`() async throws {
         try await withHealthyLog { scene in
             try await scene.play(["up n4; wait 1m; request remove n4; wait 1m"])
-            let byHand = /^n4 was removed at \S+ in the engine itself/
+            let byHand = "added again outside of Muster"
             #expect(try await !scene.run(["why", "n4"]).contains(byHand))
             try await scene.play([
                 "request pause; hand add n4 g1; wait 30s; hand remove n4 g1; wait 30s"

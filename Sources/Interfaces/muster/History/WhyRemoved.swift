@@ -18,13 +18,22 @@ struct WhyRemoved {
         let isComing = state.changes[node].map { !$0.kind.isRemoval } ?? false
         if state.isMember(node) || isComing { return nil }
         let stores = state.tombstones.filter { $0.value.node == node }
-        guard var last = stores.max(by: { $0.value.at < $1.value.at })?.value else { return nil }
-        // A disk keeps its first tombstone, even if somebody adds it by hand and removes it again.
-        if let exit = entries.last(where: showsExitByOtherMeans)?.decision.at, exit > last.at {
-            last = Tombstone(node: node, reason: .external, at: exit, stopped: false)
-        }
+        guard let last = stores.max(by: { $0.value.at < $1.value.at })?.value else { return nil }
         return "\(node.text) was removed at \(Messages.moment(departure(before: last.at))) "
-            + reason(last) + runningAgent
+            + reason(last) + returnByOtherMeans(after: last.at) + runningAgent
+    }
+
+    /// A disk keeps its tombstone if somebody adds it by hand, so its next removal has no record of its own.
+    private func returnByOtherMeans(after removal: Timestamp) -> String {
+        let addition = entries.last { entry in
+            entry.decision.events.contains {
+                guard case .group(.driftDetected(_, let appeared, _, _)) = $0 else { return false }
+                return appeared.contains(node)
+            }
+        }
+        guard let moment = addition?.decision.at, moment > removal else { return "" }
+        return
+            "; it was added again outside of Muster at \(Messages.moment(moment)), and has left again since"
     }
 
     /// The end of the sentence; empty if no agent runs under the node's name.
@@ -94,13 +103,6 @@ struct WhyRemoved {
             }
         }
         return nil
-    }
-
-    private func showsExitByOtherMeans(_ entry: HistoryEntry) -> Bool {
-        entry.decision.events.contains {
-            guard case .group(.driftDetected(_, _, let vanished, _)) = $0 else { return false }
-            return vanished.contains(node)
-        }
     }
 
     private func last<Value>(_ value: (Event) -> Value?) -> Value? {
