@@ -72,7 +72,8 @@ struct FakeBroker {
             "-erl_epmd_port", "\(port)", "-kernel", "inet_dist_use_interface", "{127,0,0,1}",
             "-eval",
             """
-            [{ok, _} = c:c(F) || F <- filelib:wildcard("*.erl")], file:write_file("ready", "").
+            [{ok, _} = c:c(F) || F <- filelib:wildcard("*.erl")], ok = mnesia:start(),
+            file:write_file("ready", "").
             """,
         ]
         return try Tool(words, in: URL(filePath: folder))

@@ -357,7 +357,14 @@ class CopyTests(unittest.TestCase):
         self.victim.control("stop_app")
         until("status has the advice", lambda: f"`rabbitmqctl -n {self.victim.name} start_app`" in self.status())
         self.victim.control("start_app")
-        until("the queue has its members", self.is_whole)
+        until("the queue has its members", lambda: self.is_whole() and "start_app" not in self.status())
+
+        # After `start_app`, the process also outlasts a crash of RabbitMQ.
+        self.victim.evaluate("gen_server:stop(rabbit_sup, shutdown, infinity)")
+        until("status has the advice", lambda: "after a crash of RabbitMQ, the broker's service needs a restart" in self.status())
+        self.victim.kill()
+        self.victim.start()
+        until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
 
     def declares_stream(self):
         self.declares({"events": {"x-queue-type": "stream"}})

@@ -197,6 +197,16 @@ class PartitionTests(unittest.TestCase):
         self.victim.kill()
         self.saves_newer()
 
+    def test_no_start_app_is_advised_to_a_broker_with_queues_of_its_own(self):
+        self.cuts()
+        self.declares(self.victim, "newer")
+        self.repairs_network()
+        self.names("queues of its own, such as newer")
+        self.victim.control("stop_app")
+        advice = self.names("RabbitMQ is stopped")
+        self.assertIn("block its connections", advice)
+        self.assertNotIn("start_app", advice)
+
     def test_the_queues_of_a_machine_that_loses_power_during_a_partition_can_be_saved(self):
         self.cuts()
         self.declares(self.victim, "newer")

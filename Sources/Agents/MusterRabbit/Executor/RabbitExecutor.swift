@@ -236,11 +236,13 @@ package final class RabbitExecutor: Executor {
         let (capabilities, reports) = memory.withLock { memory in
             (memory.capabilities, memory.stopped(groups, now: Self.now))
         }
-        return NodeObservation(
+        var seen = NodeObservation(
             blank: false, engine: engine(nil),
             list: groups.map {
                 NodeGroup(group: $0, capabilities: capabilities, applied: nil)
             }, groups: reports, problems: [problemOfEarlierDisk, cause].compactMap(\.self))
+        seen.space = DiskSpace(of: folder.path)
+        return seen
     }
 
     private func problemOfExclusion(among roster: SortedMap<NodeID, MemberRecord>) -> NodeProblem? {
@@ -275,7 +277,8 @@ package final class RabbitExecutor: Executor {
             if await isBlank || !splitMemory.hasUnsharedQueues { splitMemory.remember(nil) }
             return try await lastKnown(splitMemory.guarding(problem))
         // A broker that is being reset is noticed when it answers again.
-        case .starting: return try await lastKnown(problem)
+        case .starting:
+            return try await lastKnown(isStarting ? problem : splitMemory.guarding(problem))
         case .silent: throw .blocked(splitMemory.guarding(problem))
         case .refused, .unusable, .failed: throw .blocked(problem)
         }

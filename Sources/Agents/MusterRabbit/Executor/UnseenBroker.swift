@@ -227,7 +227,7 @@ struct UnseenBroker {
             advice:
                 "run `\(options.node.rabbitmqctl) start_app` on its machine, unless RabbitMQ is "
                 + "starting or has paused for a network partition; if the command fails or hangs, "
-                + "read the broker's log: its process may need a restart")
+                + "as it does after a crash of RabbitMQ, the broker's service needs a restart")
     }
 
     private func problemOfRefusal(_ why: String) -> NodeProblem {

@@ -182,9 +182,10 @@ class RabbitMQ(Engine):
     def log(self, machine: Machine) -> bytes:
         return (machine.logs / f"{self.node(machine)}.log").read_bytes()
 
-    def has_failed_start(self, machine: Machine) -> bool:
-        log = self.log(machine)
-        return log.rfind(b"BOOT FAILED") > log.rfind(b"Starting RabbitMQ")
+    def has_failed(self, machine: Machine) -> bool:
+        """Whether the log shows a failed start, or a crash of RabbitMQ inside its process."""
+        last_run = self.log(machine).rpartition(b"Starting RabbitMQ")[2]
+        return bool(re.search(rb"BOOT FAILED|Application rabbit exited with reason: (?!stopped)", last_run))
 
     def copy_schema(self, target: Machine) -> bool:
         """Gives a broker the schema of a working broker that counts it; false if there is none."""
@@ -231,8 +232,8 @@ class RabbitMQ(Engine):
                 machine.shell("; ".join(f"{program('rabbitmqctl')} {line}" for line in lines))
                 return True
             # The advice is not for a broker that pauses during a partition, or is just starting.
-            if f"`rabbitmqctl -n {self.node(machine)} start_app`" in advice and not self.room.cut_since and self.has_failed_start(machine):
-                self.act(machine, "spawn(fun() -> group_leader(whereis(user), self()), rabbit:start() end)")
+            if f"`rabbitmqctl -n {self.node(machine)} start_app`" in advice and not self.room.cut_since and self.has_failed(machine):
+                machine.shell(f"timeout 45 {program('rabbitmqctl')} -n {self.node(machine)} start_app || systemctl restart {self.units}")
                 return True
         for name, expression in re.findall(r"`rabbitmqctl -n rabbit@(m\d) eval '([^`]+)\.'`", advice):
             self.act(next(each for each in self.machines if each.name == name), expression)
