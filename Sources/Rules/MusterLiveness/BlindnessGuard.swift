@@ -33,7 +33,9 @@ package struct BlindnessGuard: RuleComponent {
         guard let gap = evidence.latestHeartbeatGap, gap.to > cluster.gapHandled else { return nil }
         return NonEmptyEvents(.cluster(.timeGap(from: gap.from, to: gap.to, why: .silence)))
             .appending(
-                removalDeadlines.eventsRestartingAllDelays(because: .gap) { $0.since < gap.to })
+                removalDeadlines.eventsRestartingAllDelays(because: .gap, notBefore: gap.to) {
+                    $0.since < gap.to
+                })
     }
 
     /// The events that suspend removals when half of the members are silent, and resume them when

@@ -23,22 +23,28 @@ package struct RemovalDeadlines: RuleComponent {
     }
 
     /// The events that give all matching pending removals their full delay again.
+    ///
+    /// - Parameter start: the earliest beginning of the delay. It is in the future if the log's clock
+    ///   was set back.
     package func eventsRestartingAllDelays(
-        because why: RemovalEvent.RescheduleReason,
+        because why: RemovalEvent.RescheduleReason, notBefore start: Timestamp = .zero,
         where isIncluded: (PendingRemoval) -> Bool = { _ in true }
     ) -> [Event] {
         guard situation.hasPolicy else { return [] }
         return nodes.compactMap { node, nodeState in
             nodeState.removal.flatMap {
-                isIncluded($0) ? eventRestartingDelay($0, of: node, because: why) : nil
+                isIncluded($0)
+                    ? eventRestartingDelay($0, of: node, because: why, notBefore: start) : nil
             }
         }
     }
 
     func eventRestartingDelay(
-        _ removal: PendingRemoval, of node: NodeID, because why: RemovalEvent.RescheduleReason
+        _ removal: PendingRemoval, of node: NodeID, because why: RemovalEvent.RescheduleReason,
+        notBefore start: Timestamp = .zero
     ) -> Event {
-        .removal(.rescheduled(node, due: max(removal.due, now + policy.removalDelay), why: why))
+        let due = max(now, start) + policy.removalDelay
+        return .removal(.rescheduled(node, due: max(removal.due, due), why: why))
     }
 
     /// The events that restart all removal delays if a new policy enables automatic removals or
