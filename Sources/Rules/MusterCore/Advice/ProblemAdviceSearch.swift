@@ -36,10 +36,8 @@ struct ProblemAdviceSearch {
                     .removal(node), refusal,
                     cluster.advice(
                         on: refusal, refusedRequest: remove, evidence: evidence, at: moment))
-            } else if cluster.nodeWithChange(blocking: node) == nil,
-                let refusal = cluster.refusalIfWrongData(of: node)
-                    ?? cluster.refusalStillInEffect(of: node)
-            {
+            }
+            if let refusal = refusalNeedingOperator(of: node, given: verdicts) {
                 suggest(
                     .node(node), refusal,
                     cluster.advice(on: refusal, evidence: evidence, at: moment))
@@ -73,6 +71,21 @@ struct ProblemAdviceSearch {
                 StuckWorkAdviser(adviser).advice(on: first))
         }
         return suggestions
+    }
+
+    /// Why the node does not count. Nil while its change or its removal deals with that.
+    ///
+    /// Data of another cluster always needs advice: it may be the right data, and then no change can
+    /// go on before its adoption.
+    private func refusalNeedingOperator(of node: NodeID, given verdicts: ClusterVerdicts)
+        -> Refusal?
+    {
+        let wrongData = cluster.refusalIfWrongData(of: node)
+        if wrongData?.code == .foreign { return wrongData }
+        guard verdicts.refusalBlockingRemoval(of: node) == nil,
+            cluster.nodeWithChange(blocking: node) == nil
+        else { return nil }
+        return wrongData ?? cluster.refusalStillInEffect(of: node)
     }
 
     /// Advice for a member whose disk lacks its data, in the cases that automation does not repair.
