@@ -111,7 +111,7 @@ package struct WantedSeats: RuleComponent {
             let votesWithoutData =
                 seat.step.name == .catchUp
                 && ObservedGroup(situation, group, askedBy: seat.node)
-                    .isSuccessorVotingBeforeCatchUp(
+                    .isSurplusVoterWithoutData(
                         seat)
             guard isLearner || votesWithoutData || seat.step.hasCommand, seat.step.added || isLost
             else { return nil }

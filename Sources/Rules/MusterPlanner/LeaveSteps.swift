@@ -54,7 +54,7 @@ struct LeaveSteps: PlannerComponent {
                 ?? (leavesEngineCluster
                     ? protectedCopies.refusalToRollBackJoin(departingDisk) : nil))
         return try stepCommands.verdictChangingMembers(
-            observedGroup.isSuccessorVotingBeforeCatchUp(seat) ? .removeVoter : .removeLearner,
+            observedGroup.isSurplusVoterWithoutData(seat) ? .removeVoter : .removeLearner,
             .removeMember)
     }
 

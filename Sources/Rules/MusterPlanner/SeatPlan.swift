@@ -32,7 +32,7 @@ package struct SeatPlan {
         case .leader: return hasCompleted(.transfer) ? .done : .transfer
         case .givenUp:
             let votesWithoutData =
-                seat.step.name == .takeBack && group.isSuccessorVotingBeforeCatchUp(seat)
+                seat.step.name == .takeBack && group.isSurplusVoterWithoutData(seat)
             return role == .learner || votesWithoutData ? .takeBack : .done
         case .demoted:
             return member?.role != .voter

@@ -43,7 +43,7 @@ struct StepEffect: PlannerComponent {
         case .takeBack:
             let removesVoter =
                 step.voter && seat.instead != node
-                || observedGroup.isSuccessorVotingBeforeCatchUp(seat)
+                || observedGroup.isSurplusVoterWithoutData(seat)
             return role == nil || role == .voter && !removesVoter
         default: return hasTransferredLeadership(leaderReport, issuedCommand)
         }

@@ -40,7 +40,8 @@ MIXED_SEEDS = ("--placed --disks --seed 905000010", "--stops --liars --seed 9050
                "--rough --placed --weak --seed 930501584", "--bad-nodes --weak --seed 930202005", "--rough --bad-nodes --weak --seed 930602739",
                "--rough --bad-nodes --seed 970500032", "--rough --bad-nodes --weak --seed 970700563", "--rough --weak --seed 970300835",
                "--bad-nodes --weak --seed 970201312", "--rough --weak --seed 971301402", "--rough --bad-nodes --seed 981100896",
-               "--bad-nodes --weak --kept 981401024 --seed 981401523 --jobs 2", "--rough --weak --seed 982200362")
+               "--bad-nodes --weak --kept 981401024 --seed 981401523 --jobs 2", "--rough --weak --seed 982200362",
+               "--rough --bad-nodes --kept 984022610 --seed 984023280 --jobs 2", "--rough --bad-nodes --weak --seed 984043273")
 # The engines of the random trial, and what each needs.
 TRIED = {"etcd": (), "kafka": ("KAFKA_HOME",), "nats": (), "rabbitmq": (), "zookeeper": ()}
 # The guides with which the four parts of the manual begin.

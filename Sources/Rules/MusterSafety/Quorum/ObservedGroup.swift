@@ -280,10 +280,11 @@ package final class ObservedGroup: RuleComponent {
     }
 
     /// Rule 6.6: whether the seat's node has become a voter without catching up, while the member
-    /// that it should replace is still a voter.
-    package func isSuccessorVotingBeforeCatchUp(_ seat: Seat) -> Bool {
+    /// that it should replace is still a voter. False if the group needs both for its minimum size.
+    package func isSurplusVoterWithoutData(_ seat: Seat) -> Bool {
         guard seat.instead != seat.node, cluster.isVoter(seat.node, in: id),
-            let old = seat.instead, cluster.isVoter(old, in: id)
+            let old = seat.instead, cluster.isVoter(old, in: id),
+            recordedState.voters.count > cluster.minimumVoters(of: id)
         else { return false }
         return view(of: seat.node).flatMap(isCaughtUp) != true
     }
