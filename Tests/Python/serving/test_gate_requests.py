@@ -38,6 +38,16 @@ class KubernetesHandler(http.server.BaseHTTPRequestHandler):
         pass
 
 
+class StatusHandler(http.server.BaseHTTPRequestHandler):
+    """Answers with the `status` of its server."""
+
+    def do_GET(self):
+        self.send_error(self.server.status)
+
+    def log_message(self, *_):
+        pass
+
+
 def running_pod(name, **metadata):
     return {"metadata": {"name": name, **metadata}, "status": {"containerStatuses": [{"state": {"running": {}}}]}}
 
@@ -120,14 +130,39 @@ class GateRequestTests(unittest.TestCase):
         self.world.muster("wait", "--for", "node/kv-3=removed", *WAIT)
         self.assertEqual(self.request("kv declares 3 pods")["node"], "kv-3")
 
-    def test_without_reports_a_ready_pod_counts_only_while_it_accepts_connections(self):
-        servers = [self.enterContext(socket.create_server(("127.0.0.1", 0))) for _ in range(3)]
-        self.kubernetes.pods = pods = [ready_pod(f"unseen-{number}", each.getsockname()[1]) for number, each in enumerate(servers)]
+    def start_server(self, status=404, tls=None):
+        """The port of a pod's server. etcd has no page at `/`."""
+        server = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), StatusHandler))
+        server.status = status
+        if tls:
+            server.socket = tls.wrap_socket(server.socket, server_side=True)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.shutdown)
+        return server.server_port
+
+    def tls_with_client_certificates(self):
+        folder = self.world.folder
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=etcd", "-out", "etcd.crt", "-keyout", "etcd.key"],
+                       check=True, capture_output=True, cwd=folder)
+        tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=folder / "etcd.crt")
+        tls.load_cert_chain(folder / "etcd.crt", folder / "etcd.key")
+        tls.verify_mode = ssl.CERT_REQUIRED
+        return tls
+
+    def test_without_reports_a_ready_pod_counts_only_while_its_server_answers(self):
+        ports = [self.start_server(), self.start_server(tls=self.tls_with_client_certificates()), self.start_server()]
+        self.kubernetes.pods = pods = [ready_pod(f"unseen-{number}", port) for number, port in enumerate(ports)]
         self.start_gate("--gate-probe=etcd")
         self.assertTrue(self.review(pods[0])["allowed"])
-        servers[2].close()
-        self.assertRegex(self.review(pods[0])["status"]["message"], "only 1 of 3 voters .* cannot connect to unseen-2")
-        self.assertTrue(self.review(pods[2])["allowed"])
+
+        frozen = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        failures = {"ended": free_ports(1)[0], "frozen": frozen.getsockname()[1], "a proxy without its server": self.start_server(503),
+                    "a proxy that refuses the gate": self.start_server(403)}
+        for failure, port in failures.items():
+            with self.subTest(failure):
+                pods[2] = ready_pod("unseen-2", port)
+                self.assertRegex(self.review(pods[0])["status"]["message"], "only 1 of 3 voters .* no answer from unseen-2,")
+                self.assertTrue(self.review(pods[2])["allowed"])
 
     def test_a_terminating_pod_gets_a_permit_that_is_extended_and_finished(self):
         self.kubernetes.pods = [running_pod("kv-1", uid="old", deletionTimestamp="2026-01-01T00:00:00Z")]

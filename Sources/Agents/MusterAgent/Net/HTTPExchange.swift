@@ -45,6 +45,8 @@ package struct HTTPExchange: Sendable {
         package let description: String
         /// Whether nothing listens there.
         package var wasRefused = false
+        /// Whether the server has replied, but with an untrusted certificate or in another protocol.
+        package var hasReplied = false
     }
 
     /// Runs the request on its own thread.
@@ -76,8 +78,9 @@ package struct HTTPExchange: Sendable {
         case CURLE_PEER_FAILED_VERIFICATION:
             // The reason begins with "SSL: " or "SSL certificate problem: ".
             let why = reason.firstRange(of: ": ").map { reason[$0.upperBound...] } ?? reason[...]
-            return Failure(description: "its certificate is not trusted: \(why)")
-        case CURLE_UNSUPPORTED_PROTOCOL: return Failure(description: "it does not speak HTTP")
+            return Failure(description: "its certificate is not trusted: \(why)", hasReplied: true)
+        case CURLE_UNSUPPORTED_PROTOCOL:
+            return Failure(description: "it does not speak HTTP", hasReplied: true)
         case CURLE_GOT_NOTHING:
             return Failure(description: "it closed the connection without an answer")
         case CURLE_PARTIAL_FILE: return Failure(description: "its answer is cut off")

@@ -11,7 +11,7 @@ struct KubernetesAPI: Sendable {
     let namespace: String
     private let server: String
     private let account: String
-    private let security: TLSFiles
+    let security: TLSFiles
 
     /// The service account lacks a right.
     struct Forbidden: Error, CustomStringConvertible {

@@ -17,7 +17,7 @@ package struct ProbeProof {
     /// Nil if the log cannot be read, or does not know the cluster.
     let state: ClusterState?
     let now: Timestamp
-    /// The names of the ready pods to which the gate could not connect.
+    /// The names of the ready pods whose servers have not answered the gate.
     var unreached: Set<String> = []
 
     /// A pod of a dead machine stays ready for up to a minute. After twice that, only its agent is silent.
@@ -47,7 +47,7 @@ package struct ProbeProof {
     private var noteOnUnreached: String {
         if unreached.isEmpty { return "" }
         return
-            "; the gate cannot connect to \(unreached.sorted().joined(separator: ", ")), so check their machines, and that "
+            "; the gate gets no answer from \(unreached.sorted().joined(separator: ", ")), so check their servers, and that "
             + "the gate may reach the first port of their container \(container)"
     }
 

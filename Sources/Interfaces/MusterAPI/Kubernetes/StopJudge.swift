@@ -6,7 +6,7 @@ import MusterRuntime
 /// 1. A pod that no proof counts on may go, so that the gate is never in the way of a repair.
 /// 2. Otherwise it needs a permit from Muster.
 /// 3. With `--gate-probe`, a majority of the other pods must be ready too.
-/// 4. If Muster sees nothing, that majority replaces the permit. Each of its pods must then accept a connection.
+/// 4. If Muster sees nothing, that majority replaces the permit. Each of its pods must then answer the gate.
 actor StopJudge {
     private let permits: PodPermits
     private let size: DeclaredSize?
@@ -81,7 +81,8 @@ actor StopJudge {
         if let refusal, isAnswered && !after.isOnlyProof { return refusal }
         if refusal != nil {
             let others = after.pods.filter { $0.name != pod.name }
-            after.unreached = await PodConnections.unreached(among: others, in: container)
+            after.unreached = await PodConnections(container: container, security: api.security)
+                .unreached(among: others)
         }
         // Nothing is awaited from here on, so two reviews cannot both count on each other's pod.
         if refusal != nil || pod.serves(in: container),
