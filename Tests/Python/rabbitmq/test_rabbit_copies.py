@@ -16,6 +16,7 @@ from patience import PATIENCE
 from rabbit_cluster import RabbitCluster
 from test_rabbitmq import MODULE, POLICY, Muster, is_old, may_start, record, until
 
+REFUSED = 6
 # The arguments of queues that have their only copy on the broker at which they are declared.
 SINGLES = {
     "legacy": {"x-max-length": 50},
@@ -359,12 +360,34 @@ class CopyTests(unittest.TestCase):
         self.victim.control("start_app")
         until("the queue has its members", lambda: self.is_whole() and "start_app" not in self.status())
 
-        # After `start_app`, the process also outlasts a crash of RabbitMQ.
+    def crashes_as_leader(self):
+        # After `start_app`, the process outlasts a crash of RabbitMQ.
+        self.victim.control("stop_app")
+        self.victim.control("start_app")
+        self.declares({"led": {"x-queue-type": "quorum"}})
+        until("it leads", lambda: self.is_whole() and self.muster.groups().get("led", {}).get("leader") == self.victim.name)
         self.victim.evaluate("gen_server:stop(rabbit_sup, shutdown, infinity)")
-        until("status has the advice", lambda: "after a crash of RabbitMQ, the broker's service needs a restart" in self.status())
+        until("status has the advice", lambda: "RabbitMQ has crashed inside its process" in self.status())
+
+    def test_a_crashed_rabbitmq_returns_by_the_advice(self):
+        self.crashes_as_leader()
+        self.assertIn(f"`muster hold {self.victim.name} --until-back", self.status())
+        self.advice("hand_over")()
+        self.muster.run("hold", self.victim.name, "--until-back", "--wait", "--timeout", "5m")
         self.victim.kill()
         self.victim.start()
+        self.muster.run("finish", self.victim.name, "--settle", "0s", "--timeout", "5m")
         until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
+        self.assertEqual(self.victim.messages("led"), ["old"])
+
+    def test_a_crashed_rabbitmq_gets_no_permit_while_a_queue_needs_its_vote(self):
+        self.crashes_as_leader()
+        third = next(each for each in self.cluster.brokers if each not in (self.first, self.victim))
+        third.kill()
+        until("Muster knows the second failure", lambda: "the broker does not run" in self.status())
+        self.assertTrue(self.first.publish("orders", "confirmed by two"))
+        answer = self.muster.run("hold", self.victim.name, "--until-back", "--timeout", "5m", check=False)
+        self.assertEqual(answer.returncode, REFUSED, answer.stdout + answer.stderr)
 
     def declares_stream(self):
         self.declares({"events": {"x-queue-type": "stream"}})

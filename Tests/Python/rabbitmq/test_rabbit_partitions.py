@@ -139,6 +139,11 @@ class PartitionTests(unittest.TestCase):
             self.declares(broker, name)
         self.repairs_network()
         self.names("queues of its own, such as right")
+        # New agents have not seen the partition, and both sides have equally many queues.
+        for broker in self.cluster.brokers:
+            self.muster.ends(broker)
+            for note in broker.data.rglob("muster-split"):
+                note.unlink()
         self.stops(self.second)
         self.second.start()
         self.second.until_started()
@@ -146,6 +151,8 @@ class PartitionTests(unittest.TestCase):
         # Without RabbitMQ's list of partitions, only the queues show the sides.
         for broker in owners.values():
             broker.evaluate("exit(whereis(rabbit_node_monitor), kill)")
+        for broker in self.cluster.brokers:
+            self.muster.beside(broker)
 
         # Mnesia chooses the side from which the restarted broker copies.
         name = re.search(r"without merging them, and it has queues of its own, such as (\w+)", self.names("without merging"))[1]

@@ -41,21 +41,28 @@ final class BrokerClient: Sendable {
     func look() async throws(ErlangProblem) -> BrokerSight {
         let answer = try await call(
             "observe", .integer(Int64(Self.limit / .milliseconds(1))))
-        if answer == .atom("stopped") { throw .starting(Self.stopped) }
-        if answer == .atom("without_mnesia") { throw .endedMnesia }
-        if answer == .atom("booting") { throw .unfinishedStart }
+        try Self.requireWorkingBroker(answer)
         return try Self.read { () throws(ErlangTerm.Mismatch) in try BrokerSight(answer) }
     }
 
     /// Asks RabbitMQ's own check about the stop of this broker.
     func check() async throws(ErlangProblem) -> BrokerCheck {
         let answer = try await call("check", .integer(Int64(Self.checkLimit / .milliseconds(1))))
-        if answer == .atom("stopped") { throw .starting(Self.stopped) }
-        if answer == .atom("without_mnesia") { throw .endedMnesia }
+        try Self.requireWorkingBroker(answer)
         if case .tuple(let fields) = answer, fields.count == 2, fields[0] == .atom("failed") {
             throw .failed(fields[1].sentence)
         }
         return try Self.read { () throws(ErlangTerm.Mismatch) in try BrokerCheck(answer) }
+    }
+
+    private static func requireWorkingBroker(_ answer: ErlangTerm) throws(ErlangProblem) {
+        switch answer {
+        case .atom("stopped"): throw .starting(stopped)
+        case .atom("booting"): throw .unfinishedStart
+        case .atom("without_mnesia"): throw .endedMnesia
+        case .atom("crashed"): throw .crashed
+        default: break
+        }
     }
 
     /// Compares the broker's metadata with that of the others; nil if all running brokers share it.

@@ -18,6 +18,7 @@ static const unsigned char broker_module[] = {
 #embed "../Erlang/broker/empty_queues.erl" suffix(,)
 #embed "../Erlang/broker/partition.erl" suffix(,)
 #embed "../Erlang/broker/hidden_split.erl" suffix(,)
+#embed "../Erlang/broker/partial_failure.erl" suffix(,)
 #embed "../Erlang/broker/check.erl" suffix(,)
 #embed "../Erlang/broker/sizes.erl" suffix(,)
 #embed "../Erlang/broker/common.erl" suffix(,)

@@ -18,6 +18,11 @@ package enum ErlangProblem: Error, Hashable, Sendable {
     static let unfinishedStart = starting("RabbitMQ is still starting")
     /// RabbitMQ runs without its metadata store, and cannot say anything about its queues.
     static let endedMnesia = silent("its database Mnesia has ended, as it does on a full disk")
+    /// The process still has members of quorum queues, which may vote.
+    static let crashed = silent("RabbitMQ has crashed inside its process")
+
+    /// Whether only a restart helps, although a part of the broker still works.
+    var isPartialFailure: Bool { self == .endedMnesia || self == .crashed }
 }
 
 extension ErlangProblem: CustomStringConvertible {

@@ -121,12 +121,13 @@ package final class RabbitExecutor: Executor {
     private func split(of sight: BrokerSight, among roster: SortedMap<NodeID, MemberRecord>) async
         -> MetadataSplit?
     {
-        let maySplit =
-            sight.maySplit(seenBy: options.node) || splitMemory.lastSplit?.hasOtherSide == true
+        let isSuspected = sight.maySplit(seenBy: options.node) || splitMemory.suspectsSplit
+        let compares = isSuspected || splitMemory.beginsRoutineComparison(at: Self.now)
         do throws(ErlangProblem) {
             let split =
-                maySplit ? try await client.split(among: roster, patience: .seconds(2)) : nil
-            if let split {
+                compares ? try await client.split(among: roster, patience: .seconds(2)) : nil
+            // A broker that is merely slow raises no suspicion.
+            if let split, isSuspected || split.hasOtherSide {
                 splitMemory.remember(split)
             } else {
                 splitMemory.remember(shared: sight.ownQueues)
@@ -264,11 +265,14 @@ package final class RabbitExecutor: Executor {
     ) async throws(ExecutorProblem) -> NodeObservation {
         let isStarting = failure == .unfinishedStart
         // Without the log, the general advice is still right.
-        let others = isStarting || failure == .endedMnesia ? try? await roster() : nil
+        let others = isStarting || failure.isPartialFailure ? try? await roster() : nil
+        // The next observation asks again.
+        let handOver =
+            failure.isPartialFailure ? try? await client.command(calling: "hand_over()") : nil
         let problem = UnseenBroker(
             options: options, isKnown: folder.mark.engine != nil, cookies: cookies,
             roster: others ?? SortedMap(),
-            start: startWatch.note(isStarting: isStarting, at: Self.now)
+            start: startWatch.note(isStarting: isStarting, at: Self.now), handOver: handOver
         ).problem(failure)
         switch failure {
         case .absent:

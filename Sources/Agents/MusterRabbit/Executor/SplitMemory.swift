@@ -16,6 +16,7 @@ final class SplitMemory: Sendable {
     private let state: Mutex<(split: MetadataSplit?, note: Note, saved: Note)>
     /// The queues of the broker when it last shared its metadata.
     private let sharedQueues = Mutex<[QueueName]>([])
+    private let nextRoutineComparison = Mutex(Duration.zero)
 
     /// The content of the file.
     fileprivate struct Note: Hashable, Sendable {
@@ -43,6 +44,18 @@ final class SplitMemory: Sendable {
     /// Whether the broker has queues that only its side knows.
     var hasUnsharedQueues: Bool { !note.unsharedNames.isEmpty }
 
+    /// Whether the last comparison has found another side, also before a restart of the agent.
+    var suspectsSplit: Bool { lastSplit?.hasOtherSide == true || hasUnsharedQueues }
+
+    /// True at the first call, and then once a minute. Sides that a restart has linked may give no other sign.
+    func beginsRoutineComparison(at now: Duration) -> Bool {
+        nextRoutineComparison.withLock { due in
+            if now < due { return false }
+            due = now + .seconds(60)
+            return true
+        }
+    }
+
     private var note: Note {
         let note = state.withLock { $0.note }
         return note.disk == folder.mark.identity.store ? note : Note()
@@ -68,7 +81,7 @@ final class SplitMemory: Sendable {
         }
     }
 
-    /// Keeps what a start would delete, but takes the last answer no longer as a ground for advice.
+    /// Marks the last answer as outdated. It still guards the start, but no advice follows from it.
     func noteFailedComparison() {
         state.withLock { $0.split?.isCurrent = false }
     }

@@ -13,6 +13,8 @@ struct UnseenBroker {
     /// The nodes that Muster has now; empty if they are not known.
     let roster: SortedMap<NodeID, MemberRecord>
     let start: StartWatch.Course
+    /// The command that moves the broker's leaders away; nil if it is not needed or not known.
+    var handOver: String?
 
     func problem(_ failure: ErlangProblem) -> NodeProblem {
         switch failure {
@@ -30,7 +32,7 @@ struct UnseenBroker {
                 advice:
                     "install the Erlang that the broker uses, and let the agent's user run its `erl`\(alsoTLS)"
             )
-        case .silent(let why) where failure == .endedMnesia: problemOfEndedMnesia(why)
+        case .silent(let why) where failure.isPartialFailure: problemOfPartialFailure(why)
         case .silent(let why):
             NodeProblem(
                 .serverSilent, "the broker does not work: \(why)",
@@ -64,12 +66,13 @@ struct UnseenBroker {
 
     /// The restart needs a permit, because the broker's members of quorum queues may still vote. Muster
     /// counts a stop only if it has seen the server work before, so the owner has to end that permit.
-    private func problemOfEndedMnesia(_ why: String) -> NodeProblem {
+    private func problemOfPartialFailure(_ why: String) -> NodeProblem {
         let (node, cluster) = (options.node, roster[options.node]?.cluster)
+        let moveLeaders = handOver.map { ", and move its leaders away with `\($0)`" } ?? ""
         return NodeProblem(
             .serverSilent, "the broker runs, but \(why)",
             advice:
-                "make sure that its disk has free space. Then \(NodeProblem.adviceToRestart(node, in: cluster)). "
+                "check its free disk space\(moveLeaders). Then \(NodeProblem.adviceToRestart(node, in: cluster)). "
                 + "Afterwards run `\(CommandText("finish", node.text, of: cluster))`")
     }
 
@@ -227,7 +230,7 @@ struct UnseenBroker {
             advice:
                 "run `\(options.node.rabbitmqctl) start_app` on its machine, unless RabbitMQ is "
                 + "starting or has paused for a network partition; if the command fails or hangs, "
-                + "as it does after a crash of RabbitMQ, the broker's service needs a restart")
+                + "the broker's service needs a restart")
     }
 
     private func problemOfRefusal(_ why: String) -> NodeProblem {

@@ -237,7 +237,7 @@ class RabbitMQ(Engine):
                 return True
         for name, expression in re.findall(r"`rabbitmqctl -n rabbit@(m\d) eval '([^`]+)\.'`", advice):
             self.act(next(each for each in self.machines if each.name == name), expression)
-            return True
+            return "Then run `muster" not in advice
         for expression, place in re.findall(r"`rabbitmqctl eval '([^`]+)\.'`([^;]*)", advice):
             self.act(next(each for word in re.findall(r"rabbit@(m\d)", place + advice) for each in self.machines if each.name == word), expression)
             return True

@@ -5,10 +5,10 @@
 %%% coordinator, and at the metadata store if that is Khepri.
 
 check(Limit) ->
-  case condition(node()) of
+  case own_condition() of
     working -> within(Limit, {failed, <<"it does not end in time">>}, fun check_booted/0);
-    without_mnesia -> without_mnesia;
-    _ -> stopped
+    booting -> stopped;
+    Other -> Other
   end.
 
 check_booted() ->

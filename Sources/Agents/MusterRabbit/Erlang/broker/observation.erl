@@ -7,13 +7,13 @@
   split/1, module/1]).
 %% The advice of `muster status` names these.
 -export([finish_declarations/0, shrink_coordinator/1, restore_streams/0, dismiss/1,
-  unite_coordinators/0]).
+  unite_coordinators/0, hand_over/0]).
 
 %% The agent waits for Limit milliseconds. If this went on, the observations of a busy broker would
 %% pile up, and none would end in time.
 observe(Limit) ->
   {ok, End} = timer:kill_after(Limit + 1000),
-  Sight = case condition(node()) of
+  Sight = case own_condition() of
     working -> sight();
     Other -> Other
   end,
