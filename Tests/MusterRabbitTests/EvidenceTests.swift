@@ -38,7 +38,7 @@ struct EvidenceTests {
 
     /// The second of the first look that proves the deletion; nil if none does within a minute.
     private func deletion(
-        witnesses: [NodeID], of brokers: Int, keptDisk: NodeID,
+        witnesses: [NodeID], of brokers: Int, keptDisk: NodeID, running: [NodeID] = [],
         isKnown: (Int) -> Bool = { _ in false }
     ) -> Int? {
         var watch = DeletionWatch()
@@ -47,7 +47,7 @@ struct EvidenceTests {
                 brokers: witnesses, groups: isKnown(second) ? [orders] : [])
             return watch.note(
                 [orders], by: seen, of: brokers, hasKeptDisk: { $0 == keptDisk },
-                now: .seconds(second)) == [orders]
+                runningHosts: { _ in running }, now: .seconds(second)) == [orders]
         }
     }
 
@@ -56,6 +56,12 @@ struct EvidenceTests {
         #expect(deletion(witnesses: [a], of: 3, keptDisk: a) == 10)
         #expect(deletion(witnesses: [a], of: 1, keptDisk: a) == 10)
         #expect(deletion(witnesses: [a], of: 1, keptDisk: a) { $0 % 5 == 0 } == nil)
+    }
+
+    @Test func `a broker that is cut off from a running member proves no deletion`() {
+        #expect(deletion(witnesses: [a], of: 3, keptDisk: a, running: [a, b]) == nil)
+        #expect(deletion(witnesses: [a], of: 3, keptDisk: a, running: [a]) == 10)
+        #expect(deletion(witnesses: [a, b], of: 3, keptDisk: a, running: [a, b, c]) == 0)
     }
 
     @Test func `brokers on new disks prove no deletion`() {

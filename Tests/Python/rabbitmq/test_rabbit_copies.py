@@ -216,6 +216,8 @@ class CopyTests(unittest.TestCase):
         advice = until("status has the advice", lambda: re.search(rf"eval '([^`]*)'` on the machine of {self.first.name}", self.status()))
         self.assertNotIn("start_app", self.status())
         self.first.control("eval", advice[1])
+        for broker in self.cluster.brokers[1:]:
+            broker.evaluate(f"begin {MODULE}, Module:hand_over() end")
         until("status has the next step", lambda: "start_app" in self.status())
         self.victim.control("start_app")
         until("the queue has its members", self.is_whole)
@@ -383,11 +385,26 @@ class CopyTests(unittest.TestCase):
     def test_a_crashed_rabbitmq_gets_no_permit_while_a_queue_needs_its_vote(self):
         self.crashes_as_leader()
         third = next(each for each in self.cluster.brokers if each not in (self.first, self.victim))
-        third.kill()
-        until("Muster knows the second failure", lambda: "the broker does not run" in self.status())
-        self.assertTrue(self.first.publish("orders", "confirmed by two"))
+        third.evaluate("ra:stop_server(quorum_queues, {'%2F_led', node()})")
+        until("status says to wait", lambda: "leave it running until the other voters are back" in self.status())
+        self.assertTrue(self.first.publish("led", "confirmed by two"))
         answer = self.muster.run("hold", self.victim.name, "--until-back", "--timeout", "5m", check=False)
         self.assertEqual(answer.returncode, REFUSED, answer.stdout + answer.stderr)
+        third.control("eval", until("status has the repair", lambda: re.search(r"eval '(.ra:restart_server.*?)'`", self.status()))[1])
+        self.advice("hand_over")()
+        self.muster.run("hold", self.victim.name, "--until-back", "--wait", "--timeout", "5m")
+
+    def test_brokers_that_have_all_crashed_have_a_way_back(self):
+        for broker in self.cluster.brokers:
+            broker.control("stop_app")
+            broker.control("start_app")
+        for broker in self.cluster.brokers:
+            broker.evaluate("gen_server:stop(rabbit_sup, shutdown, infinity)")
+        until("one may begin", lambda: re.search(f"{self.first.name}: [^@]*restart it first", self.status()))
+        self.first.kill()
+        self.first.start()
+        self.first.until_started()
+        until("status has the next step", lambda: "a restart without a permit, of one server at a time" in self.status())
 
     def declares_stream(self):
         self.declares({"events": {"x-queue-type": "stream"}})

@@ -225,6 +225,33 @@ class PartitionTests(unittest.TestCase):
         self.muster.beside(self.victim)
         self.saves_newer()
 
+    def declares_on_larger_side(self):
+        self.cuts()
+        self.declares(self.first, "newer", **{"x-queue-type": "quorum"})
+        until("Muster knows the queue", lambda: "newer" in self.muster.groups())
+        self.repairs_network()
+        self.names(f"{self.victim.name} suspend_listeners")
+
+    def test_a_broker_of_the_larger_side_returns_to_that_side(self):
+        self.declares_on_larger_side()
+        until("the agent has noted the queue", lambda: not may_start(self.second.environment()))
+        self.second.kill()
+        self.assertIn(f"all brokers except {self.first.name}.", self.names("the broker does not run"))
+        self.victim.evaluate(f"erlang:set_cookie('{self.second.name}', cut_off)")
+        self.second.start()
+        self.second.until_started()
+        self.victim.evaluate(RECONNECTION)
+        until("the queue confirms a message", lambda: self.second.publish("newer", "later"))
+        self.assertEqual({*self.second.messages("newer")}, {self.first.name, "later"})
+        self.assertNotIn("groupDeleted", self.muster.run("log").stdout)
+
+    def test_a_queue_that_only_a_third_side_lacks_is_not_to_be_deleted(self):
+        self.declares_on_larger_side()
+        third, self.victim = self.victim, self.second
+        self.cuts()
+        self.repairs_network()
+        self.assertNotIn("delete_queue", self.names(f"A third side, with {third.name}"))
+
     def saves_newer(self):
         """Follows the advice for a stopped broker with a queue of its own."""
         advice = self.names("the broker does not run")

@@ -218,7 +218,8 @@ class Person:
         if found := re.search(r"([\w@]+): .* may not know, such as ([^;]+);.* `(touch [^`]+)`", sentence):
             if self.is_over.is_set():
                 self.tell(f"reads, and does: {sentence}")
-                self.start_alone(self.installation.machine(found[1]), found[3], found[2].split())
+                peers = re.search(r"all brokers except (.+?)\. Then", sentence)
+                self.start_apart(self.installation.machine(found[1]), found[3], found[2].split(), peers[1].split() if peers else [])
             return
         if self.is_over.is_set() and self.start_stopped(sentence):
             return
@@ -256,16 +257,17 @@ class Person:
             time.sleep(2)
         return any(each.processes(self.engine.program) for each in stopped)
 
-    def start_alone(self, machine: Machine, permission: str, names: list[str]) -> None:
-        """Starts a server without its peers, and fetches the data that only it may have."""
+    def start_apart(self, machine: Machine, permission: str, names: list[str], peers: list[str]) -> None:
+        """Starts a server that reaches only these peers. Without any, it fetches the data that only this server may have."""
+        side = [machine, *map(self.installation.machine, peers)]
         waiting = [each for each in self.clients.stores if each.name in names]
-        with self.engine.room.partition(machine, [each for each in self.engine.machines if each is not machine], False):
+        with self.engine.room.partition(machine, [each for each in self.engine.machines if each not in side], False):
             machine.shell(f"{permission}; systemctl restart {self.engine.units}")
             deadline = time.monotonic() + 120
             while waiting and time.monotonic() < deadline:
                 time.sleep(5)
                 with contextlib.suppress(*NO_ANSWER):
-                    waiting[-1].is_given_up |= {*waiting[-1].keys} <= self.engine.read(machine, waiting[-1].name)
+                    waiting[-1].is_given_up |= {*waiting[-1].keys} <= self.engine.read(machine, waiting[-1].name) and not peers
                     waiting.pop()
 
     def empty_and_delete(self, machine: Machine, names: list[str]) -> None:

@@ -14,15 +14,15 @@ internal import MusterWire
 /// network works, `jobs` is emptied and deleted, and the listeners of mq3 are suspended.
 struct MetadataSplit: Sendable {
     /// The brokers that share this broker's copy, including itself, in order.
-    private let side: [NodeID]
+    let side: [NodeID]
     /// The running brokers with another copy, each with its own side.
     private var otherSides = SortedMap<NodeID, [NodeID]>()
     /// The brokers that do not answer, and may run with another copy.
     private var unreached: [NodeID]
     /// The brokers of this side that clients can use.
     private let openBrokers: [NodeID]
-    /// The queues that a broker of `otherSides` lacks, each as the loss of one queue.
-    private let unsharedQueues: [Harm]
+    /// The queues that each broker of `otherSides` lacks, each as the loss of one queue.
+    private var missingQueues = SortedMap<NodeID, [Harm]>()
     /// The queues that this side could have declared alone. An unreached broker may lack each of them.
     private let localQueues: [Harm]
     /// Whether changes reach another side too, as `hidden_split.erl` explains.
@@ -55,7 +55,10 @@ struct MetadataSplit: Sendable {
         let isMajority = side.count > silent.count + otherSides.count
         unreached = silent.filter { roster[$0]?.hasRunningBroker ?? !isMajority }
         openBrokers = try fields[3].nodes().sorted()
-        unsharedQueues = try Self.losses(fields[4])
+        for entry in try fields[4].elements() {
+            let pair = try entry.fields(2)
+            missingQueues[try pair[0].node()] = try Self.losses(pair[1])
+        }
         localQueues = try Self.losses(fields[5])
         isLinked = fields[6] == .atom("true")
         unwatched = otherSides.keys.filter { roster[$0]?.liveness != .up }
@@ -67,6 +70,11 @@ struct MetadataSplit: Sendable {
 
     /// What a restart would delete, or may delete.
     var losses: [Harm] { endangeredQueues.merged }
+
+    private var unsharedQueues: [Harm] {
+        var seen = Set<Harm>()
+        return missingQueues.values.joined().filter { seen.insert($0).inserted }
+    }
 
     private var endangeredQueues: [Harm] { unsharedQueues + (unreached.isEmpty ? [] : localQueues) }
 
@@ -106,11 +114,16 @@ struct MetadataSplit: Sendable {
         hasToYield && brokers.contains { otherSides[$0] != nil }
     }
 
-    /// Whether this side should restart. The largest side stays, and among equal ones the first by name.
-    private var hasToYield: Bool {
-        otherSides.values.contains { other in
-            other.count == side.count
-                ? other.lexicographicallyPrecedes(side) : other.count > side.count
+    /// Whether this side should restart.
+    private var hasToYield: Bool { stayingSide != side }
+
+    /// The largest side, and among equal ones the first by name.
+    private var stayingSide: [NodeID] {
+        otherSides.values.reduce(side) { best, other in
+            let wins =
+                other.count == best.count
+                ? other.lexicographicallyPrecedes(best) : other.count > best.count
+            return wins ? other : best
         }
     }
 
@@ -136,17 +149,29 @@ struct MetadataSplit: Sendable {
                 )
                 : Self.problemOfPartition(". The broker is closed to clients", advice: restart)
         }
+        let ownQueues = stayingSide.flatMap { missingQueues[$0] ?? [] }
+        if ownQueues.isEmpty { return problemOfThirdSide }
         let reopening = isOpen ? "" : "run `\(broker.rabbitmqctl) resume_listeners`, "
         let link = isLinked ? ", a restart has linked the sides without merging them" : ""
         let namesakes = isLinked ? " and those of the same name on other brokers" : ""
         return NodeProblem(
             .alarm,
             "\(Self.opening) \(broker) off from RabbitMQ's cluster\(link), and it has "
-                + "queues of its own, such as \(Self.firstNames(unsharedQueues).joined(separator: " "))",
+                + "queues of its own, such as \(Self.firstNames(ownQueues).joined(separator: " "))",
             advice:
                 "the other brokers do not know these queues, and a restart would delete their messages. So keep "
                 + "publishers away, \(reopening)let consumers empty these queues\(namesakes), and delete each of them there "
                 + "with `\(broker.rabbitmqctl) delete_queue NAME`. The broker then needs a restart"
+        ).preventingStart
+    }
+
+    /// The side that stays knows all queues of this broker, so a deletion here could hit queues that it uses.
+    private var problemOfThirdSide: NodeProblem {
+        let lacking = Self.list(missingQueues.filter { !$0.value.isEmpty }.map(\.key))
+        return Self.problemOfPartition(
+            ". A third side, with \(lacking), lacks some of its queues",
+            advice:
+                "leave this broker running, delete no queue there, and first follow the finding about \(lacking)"
         ).preventingStart
     }
 
@@ -222,7 +247,7 @@ extension MemberRecord {
     var hasDoomedMetadata: Bool { problems.contains { $0.text.hasPrefix(MetadataSplit.opening) } }
 
     /// What its agent says about the broker in this cluster; nil if the agent is away or cannot tell.
-    fileprivate var hasRunningBroker: Bool? {
+    var hasRunningBroker: Bool? {
         let codes = problems.filter { $0.group == nil }.map(\.code)
         guard liveness == .up, !isStopping else { return nil }
         if codes.contains(.serverDown) || codes.contains(.wrongServer) { return false }

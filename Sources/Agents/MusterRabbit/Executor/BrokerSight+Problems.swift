@@ -56,6 +56,15 @@ extension BrokerSight {
                     isAdmitted: roster[own]?.membership == .member))
         }
         guard isInMaintenance else {
+            // No permit is possible then, and the other broker may have to wait for this member.
+            if roster.others(than: own).contains(where: \.hasPartialFailure),
+                !defects.contains(.memberWithoutFiles)
+            {
+                return found
+                    + problemsOfQueues(after: memory, ", and another broker has failed") { _ in
+                        Self.adviceToStartMembers(on: own)
+                    }
+            }
             return found
                 + problemsOfQueues(after: memory) { queue in
                     defects.contains(.memberWithoutFiles)
@@ -184,6 +193,11 @@ extension BrokerSight {
             + "and then `\(CommandText("release", own.text, of: cluster))`, so that the broker gets new copies"
     }
 
+    private static func adviceToStartMembers(on own: NodeID) -> String {
+        "leave the broker running, and bring back only its members with `\(own.rabbitmqctl) eval '[ra:restart_server(quorum_queues, "
+            + "{element(1, amqqueue:get_pid(Q)), node()}) || Q <- rabbit_amqqueue:list_local_quorum_queues()].'`"
+    }
+
     private static func adviceToDropMember(of queue: QueueName, on own: NodeID) -> String {
         let words = ["delete_member", "--vhost", queue.host, queue.queue, own.text]
         let command = ([own.command("rabbitmq-queues")] + words.map(ShellWords.quoted)).joined(
@@ -193,7 +207,9 @@ extension BrokerSight {
             + "drop it with `\(command)`, and Muster adds a new one"
     }
 
-    private func problemsOfQueues(after memory: QueueMemory, repair: (QueueName) -> String)
+    private func problemsOfQueues(
+        after memory: QueueMemory, _ circumstance: String = "", repair: (QueueName) -> String
+    )
         -> [NodeProblem]
     {
         // A queue that is being declared or deleted has no running member for a moment.
@@ -205,7 +221,8 @@ extension BrokerSight {
                 .other, group: first.name.group,
                 "the broker runs, but its member of the queue \(first.name.group) does not"
                     + (stopped.count > 1
-                        ? ", nor that of \(counted(stopped.count - 1, "other queue"))" : ""),
+                        ? ", nor that of \(counted(stopped.count - 1, "other queue"))" : "")
+                    + circumstance,
                 advice:
                     repair(first.name)
             )

@@ -5,7 +5,7 @@ package import MusterModel
 /// The tables of a broker are empty while it joins a cluster or catches up, and a broker on a new disk
 /// knows no queue at all. So a queue is deleted only if no running broker knows it, and one of them has
 /// members of queues on its present disk. Unless a majority of several brokers says that, it has to stay
-/// so for a while.
+/// so for a while, and no other broker may run a member. A broker that is cut off knows no newer queue.
 package struct DeletionWatch: Sendable {
     /// Since when each queue has been missing in every look.
     private var missing: [GroupID: Duration] = [:]
@@ -31,9 +31,10 @@ package struct DeletionWatch: Sendable {
     ///   - gone: the queues whose members this broker should have, and has not.
     ///   - brokers: how many brokers RabbitMQ's cluster has.
     ///   - hasKeptDisk: whether a broker has members of queues on its present disk.
+    ///   - runningHosts: the brokers that have a member of a queue, and whose agents do not report them as stopped.
     package mutating func note(
         _ gone: [GroupID], by witnesses: Witnesses, of brokers: Int,
-        hasKeptDisk: (NodeID) -> Bool, now: Duration
+        hasKeptDisk: (NodeID) -> Bool, runningHosts: (GroupID) -> [NodeID], now: Duration
     ) -> [GroupID] {
         let earlier = missing
         missing = [:]
@@ -42,6 +43,9 @@ package struct DeletionWatch: Sendable {
         return gone.filter { group in
             // Its member may also have moved to another broker.
             if witnesses.groups.contains(group) { return false }
+            guard isMajority || runningHosts(group).allSatisfy(witnesses.brokers.contains) else {
+                return false
+            }
             let since = earlier[group] ?? now
             missing[group] = since
             return isMajority || now - since >= Self.patience

@@ -118,27 +118,6 @@ package final class RabbitExecutor: Executor {
         return seen
     }
 
-    private func split(of sight: BrokerSight, among roster: SortedMap<NodeID, MemberRecord>) async
-        -> MetadataSplit?
-    {
-        let isSuspected = sight.maySplit(seenBy: options.node) || splitMemory.suspectsSplit
-        let compares = isSuspected || splitMemory.beginsRoutineComparison(at: Self.now)
-        do throws(ErlangProblem) {
-            let split =
-                compares ? try await client.split(among: roster, patience: .seconds(2)) : nil
-            // A broker that is merely slow raises no suspicion.
-            if let split, isSuspected || split.hasOtherSide {
-                splitMemory.remember(split)
-            } else {
-                splitMemory.remember(shared: sight.ownQueues)
-            }
-        } catch {
-            // The check before a restart asks again, and refuses if it gets no answer.
-            splitMemory.noteFailedComparison()
-        }
-        return splitMemory.lastSplit
-    }
-
     private func problems(
         of sight: BrokerSight, during split: MetadataSplit?,
         among roster: SortedMap<NodeID, MemberRecord>
@@ -196,9 +175,13 @@ package final class RabbitExecutor: Executor {
             else { return false }
             return record.groups.contains { $0.role != nil && $0.store == nil }
         }
+        let running = roster.values.filter { $0.liveness == .up && $0.hasRunningBroker != false }
+            .map { (node: $0.node, groups: Set($0.groups.filter { $0.role != nil }.map(\.group))) }
         return deletions.withLock {
             $0.note(
-                gone, by: witnesses, of: sight.nodes.count, hasKeptDisk: hasKeptDisk, now: Self.now)
+                gone, by: witnesses, of: sight.nodes.count, hasKeptDisk: hasKeptDisk,
+                runningHosts: { group in running.filter { $0.groups.contains(group) }.map(\.node) },
+                now: Self.now)
         }
     }
 
@@ -279,11 +262,11 @@ package final class RabbitExecutor: Executor {
             try await checkData()
             // The stop has happened, so only what is certain still stands in the way of a permit.
             if await isBlank || !splitMemory.hasUnsharedQueues { splitMemory.remember(nil) }
-            return try await lastKnown(splitMemory.guarding(problem))
+            return try await lastKnown(guarding(problem))
         // A broker that is being reset is noticed when it answers again.
         case .starting:
-            return try await lastKnown(isStarting ? problem : splitMemory.guarding(problem))
-        case .silent: throw .blocked(splitMemory.guarding(problem))
+            return try await lastKnown(isStarting ? problem : guarding(problem))
+        case .silent: throw .blocked(await guarding(problem))
         case .refused, .unusable, .failed: throw .blocked(problem)
         }
     }

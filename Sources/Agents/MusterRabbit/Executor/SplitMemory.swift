@@ -25,6 +25,13 @@ final class SplitMemory: Sendable {
         var losses: [Harm] = []
         /// Some queues that only its side knows.
         var unsharedNames: [String] = []
+        var peers: [Peer] = []
+    }
+
+    /// Another broker of the same side. It knows all queues of this broker until it restarts.
+    struct Peer: Hashable, Sendable {
+        var node: NodeID
+        var start: UInt64
     }
 
     init(folder: NodeFolder) {
@@ -43,6 +50,9 @@ final class SplitMemory: Sendable {
 
     /// Whether the broker has queues that only its side knows.
     var hasUnsharedQueues: Bool { !note.unsharedNames.isEmpty }
+
+    /// Empty unless the broker has queues that only its side knows.
+    var peers: [Peer] { note.peers }
 
     /// Whether the last comparison has found another side, also before a restart of the agent.
     var suspectsSplit: Bool { lastSplit?.hasOtherSide == true || hasUnsharedQueues }
@@ -67,12 +77,13 @@ final class SplitMemory: Sendable {
         remember(nil)
     }
 
-    func remember(_ split: MetadataSplit?) {
+    func remember(_ split: MetadataSplit?, peers: [Peer] = []) {
         var split = split
         // A harm has only the beginning of a long name.
         split?.olderQueues = Set(
             sharedQueues.withLock { $0 }.map { $0.group.text.cut(toBytes: 100) })
         var note = Note(losses: split?.losses ?? [], unsharedNames: split?.ownQueueNames ?? [])
+        if !note.unsharedNames.isEmpty { note.peers = peers }
         if !note.losses.isEmpty { note.disk = folder.mark.identity.store }
         state.withLock { state in
             (state.split, state.note) = (split, note)
@@ -87,15 +98,28 @@ final class SplitMemory: Sendable {
     }
 
     /// The problem of a broker that has ended or hangs. Its usual advice would delete the unshared queues.
-    func guarding(_ problem: NodeProblem) -> NodeProblem {
+    ///
+    /// - Parameter peers: the brokers that still know all its queues. Its quorum queues may need them.
+    func guarding(_ problem: NodeProblem, peers: [NodeID]) -> NodeProblem {
         guard case let names = note.unsharedNames, !names.isEmpty else { return problem }
+        let text =
+            "\(problem.text). Since a partition, it has queues that other brokers may not know, such as \(names.joined(separator: " "))"
+        let permission = "Then allow one start with `touch \(folder.path)/muster-start`"
+        let ending = "Finally remove the block, and follow the next finding"
+        if peers.isEmpty {
+            return NodeProblem(
+                problem.code, text,
+                advice:
+                    "its next start deletes these queues if it reaches a broker that lacks them. To save their messages, first block "
+                    + "its connections to the other brokers. \(permission), restart it, and let consumers empty the queues. \(ending)"
+            ).preventingStart
+        }
+        let list = peers.map(\.text).joined(separator: " ")
         return NodeProblem(
-            problem.code,
-            "\(problem.text). Since a partition, it has queues that other brokers may not know, such as \(names.joined(separator: " "))",
+            problem.code, "\(text); they are known on \(list)",
             advice:
-                "its next start deletes these queues if it reaches those brokers. To save their messages, first block "
-                + "its connections to the other brokers. Then allow one start with `touch \(folder.path)/muster-start`, "
-                + "restart it, and let consumers empty the queues. Finally remove the block, and follow the next finding"
+                "its next start deletes these queues if it reaches a broker that lacks them. So first block "
+                + "its connections to all brokers except \(list). \(permission), and restart it. \(ending)"
         ).preventingStart
     }
 
@@ -113,5 +137,15 @@ extension SplitMemory.Note: WireObject {
         try field("disk", &disk, "The disk with the queues.")
         try field("losses", &losses, "What a start would delete, or may delete.")
         try field("unshared", &unsharedNames, "Some queues that only its side knows.")
+        try field("peers", &peers, since: 19, default: [], "The other brokers of its side.")
+    }
+}
+
+extension SplitMemory.Peer: WireObject {
+    static var zero: Self { Self(node: .zero, start: 0) }
+
+    mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field("node", &node, "The broker.")
+        try field("start", &start, "A number that differs after each start of the broker.")
     }
 }

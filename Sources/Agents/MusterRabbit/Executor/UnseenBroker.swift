@@ -46,6 +46,7 @@ struct UnseenBroker {
     }
 
     private static let absence = "the broker does not run"
+    fileprivate static let partialFailure = "the broker runs, but"
 
     private var alsoTLS: String {
         options.security.map { "; also check --rabbitmq-tls, now \($0)" } ?? ""
@@ -68,9 +69,19 @@ struct UnseenBroker {
     /// counts a stop only if it has seen the server work before, so the owner has to end that permit.
     private func problemOfPartialFailure(_ why: String) -> NodeProblem {
         let (node, cluster) = (options.node, roster[options.node]?.cluster)
+        let isFirstOfAllFailed =
+            roster.keys.first { roster[$0]?.hasQueue == true } == node
+            && roster.others(than: node).allSatisfy { !$0.hasQueue || $0.hasPartialFailure }
+        if isFirstOfAllFailed {
+            return NodeProblem(
+                .serverSilent, "\(Self.partialFailure) \(why), and no other broker works",
+                advice:
+                    "check its free disk space, and restart it first. It needs no permit, because no broker serves clients"
+            )
+        }
         let moveLeaders = handOver.map { ", and move its leaders away with `\($0)`" } ?? ""
         return NodeProblem(
-            .serverSilent, "the broker runs, but \(why)",
+            .serverSilent, "\(Self.partialFailure) \(why)",
             advice:
                 "check its free disk space\(moveLeaders). Then \(NodeProblem.adviceToRestart(node, in: cluster)). "
                 + "Afterwards run `\(CommandText("finish", node.text, of: cluster))`")
@@ -256,5 +267,15 @@ struct UnseenBroker {
                 advice: "\(correction); if that file has the cookie of the other brokers, "
                     + "restart this broker with that cookie\(alsoTLS)")
         }
+    }
+}
+
+extension MemberRecord {
+    /// Whether its broker serves no clients, while its members of quorum queues may still vote.
+    var hasPartialFailure: Bool {
+        liveness == .up
+            && problems.contains {
+                $0.code == .serverSilent && $0.text.hasPrefix(UnseenBroker.partialFailure)
+            }
     }
 }

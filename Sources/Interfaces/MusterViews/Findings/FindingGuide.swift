@@ -211,7 +211,9 @@ extension FindingCode {
             FindingGuide(
                 meaning: "A server accepts connections, but does not answer.",
                 risk: "its groups tolerate one failure less",
-                action: "Restart the server, unless it is still starting.")
+                action:
+                    "Restart the server, unless it is still starting. Read the finding first: a server that still votes may need a permit, or may have to wait for other voters."
+            )
         case .networkPartition:
             FindingGuide(
                 meaning: "Servers run, but cannot reach each other.",

@@ -49,7 +49,10 @@ struct ReportedSymptoms {
                 + "and check that it and the other servers can connect to each other"
         case .serverSilent where isNeededForMajority(node):
             return
-                "leave it running until the other voters are back: its leader still reaches it, and needs it for the majority"
+                "leave it running until the other voters are back, because a group needs its vote for the majority. "
+                + "If they cannot return first, the last resort is a restart without a permit, of one server at a time. "
+                + "That group may then stop until the server is back"
+                + (problem.preventsStart ? ". In that case, \(problem.advice)" : "")
         default: return problem.advice
         }
     }
@@ -69,13 +72,27 @@ struct ReportedSymptoms {
 
     /// Whether a group works only thanks to this voter, because another one is away.
     private func isNeededForMajority(_ node: NodeID) -> Bool {
-        examined.inspection.leader(reaching: node) != nil
-            && state.groups(of: node).contains { group in
-                guard let health = examined.health[group], health.condition == .works,
-                    health.voters.contains(node)
-                else { return false }
-                let others = health.participatingVoters.count { $0 != node }
-                return others < health.majoritySize && others < health.voters.count - 1
+        let isReached = examined.inspection.leader(reaching: node) != nil
+        return state.groups(of: node).contains { group in
+            guard let health = examined.health[group], health.voters.contains(node) else {
+                return false
+            }
+            let leadsUnseen =
+                health.condition == .unknown
+                && isFollowed(node, in: group, by: health.runningVoters)
+            guard leadsUnseen || isReached && health.condition == .works else { return false }
+            let others = (leadsUnseen ? health.runningVoters : health.participatingVoters).count {
+                $0 != node
+            }
+            return others < health.majoritySize && others < health.voters.count - 1
+        }
+    }
+
+    /// Whether the node was the last leader, and another voter sees no reason for an election.
+    private func isFollowed(_ node: NodeID, in group: GroupID, by voters: [NodeID]) -> Bool {
+        state.groups[group]?.leader == node
+            && voters.contains {
+                examined.evidence.groups[group]?.members[$0]?.own?.state == .follower
             }
     }
 

@@ -79,13 +79,17 @@ is_in_maintenance(Node) ->
 started(_) ->
   erlang:phash2({os:getpid(), erlang:system_info(creation), whereis(rabbit_sup)}, 1 bsl 32).
 
-names(_) -> [name(Q) || Q <- queues(), is_quorum(Q)].
+names(Which) -> [name(Q) || Q <- queues(), is_quorum(Q), Which =/= led orelse leads(Q)].
 
-%% The brokers that answer, and the quorum queues that any of them knows.
+%% The brokers that answer, and the quorum queues that any of them knows. The smaller side of a
+%% partition has missed the deletions of a majority, so it counts only for the queues that it leads.
 witnesses(_) ->
-  Brokers = running(nodes_known(), none) -- partitions(),
-  {Nodes, Names} = lists:unzip(answers_of(Brokers, module(), names, [[]], fun erlang:is_list/1)),
-  {Nodes, lists:usort(lists:append(Names))}.
+  Connected = running(nodes_known(), none),
+  Side = Connected -- partitions(),
+  Apart = case length(Side) >= majority(nodes_known()) of true -> Connected -- Side; false -> [] end,
+  Ask = fun(Brokers, Which) -> answers_of(Brokers, module(), names, [Which], fun erlang:is_list/1) end,
+  {Nodes, Names} = lists:unzip(Ask(Connected -- Apart, all)),
+  {Nodes, lists:usort(lists:append(Names ++ [Led || {_, Led} <- Ask(Apart, led)]))}.
 
 is_quorum(Q) -> amqqueue:get_type(Q) =:= rabbit_quorum_queue.
 

@@ -26,7 +26,7 @@ split_of_mnesia(Limit) ->
     _ ->
       Queues = [Q || Q <- durable_queues(), is_classic_on(Q, node()) orelse has_replica_here(Q)],
       Reached = Side -- Silent,
-      {Reached, Apart, Silent, Open, named(unshared(Queues, proplists:get_keys(Apart))),
+      {Reached, Apart, Silent, Open, unshared(Queues, proplists:get_keys(Apart)),
         named([Q || Q <- Queues, works_within(Q, Reached)]), Linked =/= Side}
   end.
 
@@ -61,12 +61,12 @@ heals_by_restarts() ->
     _ -> false
   end.
 
-%% The queues that one of these brokers lacks. It fails if a broker does not answer.
+%% Each of these brokers with the queues that it lacks. It fails if a broker does not answer.
 unshared(Queues, Nodes) ->
   Sides = each(fun durable_queues_on/1, Nodes),
   true = lists:all(fun erlang:is_map/1, Sides),
   IsOn = fun(Q, Side) -> is_same_queue(Q, maps:get(name(Q), Side, none)) end,
-  [Q || Q <- Queues, not lists:all(fun(Side) -> IsOn(Q, Side) end, Sides)].
+  [{Node, named([Q || Q <- Queues, not IsOn(Q, Side)])} || {Node, Side} <- lists:zip(Nodes, Sides)].
 
 durable_queues_on(Node) ->
   within(5000, silent, fun() ->
