@@ -560,6 +560,27 @@ class CopyTests(unittest.TestCase):
             self.first.control("eval", advice[1])
         until("RabbitMQ's cluster is without the broker", lambda: self.victim.name not in self.first.peers())
 
+    def test_a_broker_that_is_no_member_and_has_lost_a_queue_returns_by_the_advice(self):
+        self.muster.run("configure", "--join", "observe")
+        self.victim = self.client = self.cluster.new_broker()
+        self.victim.start(self.cluster.brokers)
+        self.victim.until_started()
+        self.muster.beside(self.victim)
+        self.declares({"legacy": {}})
+        until("Muster knows the queue", lambda: self.is_protected("legacy"))
+        self.victim.kill()
+        self.muster.ends(self.victim)
+        self.victim.lose_disk()
+        self.muster.beside(self.victim)
+        until("status names the last copy", lambda: "--risk-group=legacy" in self.status())
+        self.muster.request("replace", self.victim.name, "--with", self.victim.name, "--risk-group=legacy", "--reason", "lost", cluster="mq")
+        until("status has the advice", lambda: "still has queues" in (status := self.status()) and f"muster add {self.victim.name}" in status)
+        self.assertNotIn(":dismiss(", self.status())
+        self.muster.request("add", self.victim.name, cluster="mq")
+        self.muster.starts(self.victim)
+        until("the queue accepts a message", lambda: self.publishes("legacy", "new"))
+        until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
+
     def test_a_broker_does_not_join_again_before_one_that_has_missed_its_removal_runs(self):
         if not self.first.ask("overview")["rabbitmq_version"].startswith("3.10."):
             self.skipTest("this release has no tables for each broker")

@@ -56,11 +56,19 @@ extension RabbitExecutor {
         }
         // The next observation asks again.
         guard let node = abandoned,
+            let queues = try? await client.lastCopies(on: node, returns: false),
             let command = try? await client.command(calling: "dismiss(\"\(node)\")")
         else { return [] }
-        var problem = NodeProblem(
-            .other, "RabbitMQ's cluster still counts the broker \(node), which has lost its disk",
-            advice: "to take it out instead of adding it, run `\(command)`")
+        let text = "RabbitMQ's cluster still counts the broker \(node), which has lost its disk"
+        // `dismiss` deletes no queue, not even one whose messages were given up.
+        var problem =
+            queues.harms(beyond: AcceptedRisks()).isEmpty
+            ? NodeProblem(
+                .other, text, advice: "to take it out instead of adding it, run `\(command)`")
+            : NodeProblem(
+                .other, "\(text) and still has queues",
+                advice:
+                    "add it, because taking it out would delete these queues with their bindings")
         problem.awaited = [node]
         return [problem]
     }
