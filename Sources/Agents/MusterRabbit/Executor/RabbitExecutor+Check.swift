@@ -18,7 +18,7 @@ extension RabbitExecutor {
         let roster = (try? await roster()) ?? SortedMap()
         let answer = await askBroker { check throws(ErlangProblem) in
             let split = try await client.split(among: roster, patience: .seconds(5))
-            await remember(split)
+            await splitWatch.remember(split)
             return check.beforeRestart(of: options.node, during: split)
         }
         // A broker that hangs or has ended still has the queues that it had when it last answered.

@@ -70,10 +70,10 @@ package final class RabbitExecutor: Executor {
             roster = try await self.roster()
         } catch {
             // The same partition may have cut off the broker, whose own queues must still be remembered.
-            _ = await self.split(of: sight, among: SortedMap())
+            _ = await splitWatch.split(of: sight, among: SortedMap())
             throw error
         }
-        let split = await split(of: sight, among: roster)
+        let split = await splitWatch.split(of: sight, among: roster)
         var problems = await problems(of: sight, during: split, among: roster)
         problems += await problemsOfFolder()
         problems += await dismissRemoved(sight, roster)
@@ -116,6 +116,10 @@ package final class RabbitExecutor: Executor {
             seen.deleted = await deleted(list, sight, roster)
         }
         return seen
+    }
+
+    var splitWatch: SplitWatch {
+        SplitWatch(own: options.node, memory: splitMemory, client: client) { self.client(of: $0) }
     }
 
     private func problems(
@@ -262,11 +266,11 @@ package final class RabbitExecutor: Executor {
             try await checkData()
             // The stop has happened, so only what is certain still stands in the way of a permit.
             if await isBlank || !splitMemory.hasUnsharedQueues { splitMemory.remember(nil) }
-            return try await lastKnown(guarding(problem))
+            return try await lastKnown(splitWatch.guarding(problem))
         // A broker that is being reset is noticed when it answers again.
         case .starting:
-            return try await lastKnown(isStarting ? problem : guarding(problem))
-        case .silent: throw .blocked(await guarding(problem))
+            return try await lastKnown(isStarting ? problem : splitWatch.guarding(problem))
+        case .silent: throw .blocked(await splitWatch.guarding(problem))
         case .refused, .unusable, .failed: throw .blocked(problem)
         }
     }

@@ -1,15 +1,19 @@
 internal import MusterModel
 internal import MusterWire
 
-// Keeps `SplitMemory` up to date, and turns it into advice.
+/// Asks the brokers about the sides of a partition, and keeps `SplitMemory` up to date.
+struct SplitWatch {
+    let own: NodeID
+    let memory: SplitMemory
+    let client: BrokerClient
+    let clientOfPeer: @Sendable (NodeID) -> BrokerClient
 
-extension RabbitExecutor {
     /// Compares the broker's metadata with that of the others, if that is due.
     func split(of sight: BrokerSight, among roster: SortedMap<NodeID, MemberRecord>) async
         -> MetadataSplit?
     {
-        let isSuspected = sight.maySplit(seenBy: options.node) || splitMemory.suspectsSplit
-        let compares = isSuspected || splitMemory.beginsRoutineComparison(at: Self.now)
+        let isSuspected = sight.maySplit(seenBy: own) || memory.suspectsSplit
+        let compares = isSuspected || memory.beginsRoutineComparison(at: RabbitExecutor.now)
         do throws(ErlangProblem) {
             let split =
                 compares ? try await client.split(among: roster, patience: .seconds(2)) : nil
@@ -17,32 +21,32 @@ extension RabbitExecutor {
             if let split, isSuspected || split.hasOtherSide {
                 await remember(split)
             } else {
-                splitMemory.remember(shared: sight.ownQueues)
+                memory.remember(shared: sight.ownQueues)
             }
         } catch {
             // The check before a restart asks again, and refuses if it gets no answer.
-            splitMemory.noteFailedComparison()
+            memory.noteFailedComparison()
         }
-        return splitMemory.lastSplit
+        return memory.lastSplit
     }
 
     func remember(_ split: MetadataSplit?) async {
         let side = split?.losses.isEmpty == false ? split?.side ?? [] : []
-        splitMemory.remember(split, peers: await peers(among: side))
+        memory.remember(split, peers: await peers(among: side))
     }
 
     /// The problem of a broker that does not work, with advice that deletes none of its queues.
     func guarding(_ problem: NodeProblem) async -> NodeProblem {
-        let noted = splitMemory.peers
+        let noted = memory.peers
         let unchanged = await peers(among: noted.map(\.node)).filter(noted.contains)
-        return splitMemory.guarding(problem, peers: unchanged.map(\.node))
+        return memory.guarding(problem, peers: unchanged.map(\.node))
     }
 
     private func peers(among brokers: [NodeID]) async -> [SplitMemory.Peer] {
         var peers: [SplitMemory.Peer] = []
-        for node in brokers where node != options.node {
+        for node in brokers where node != own {
             // Nobody can rely on a broker that does not answer.
-            guard let start = try? await client(of: node).start() else { continue }
+            guard let start = try? await clientOfPeer(node).start() else { continue }
             peers.append(SplitMemory.Peer(node: node, start: start))
         }
         return peers
