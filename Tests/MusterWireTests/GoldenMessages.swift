@@ -273,6 +273,12 @@ enum GoldenMessages {
                 state: Sample.electionState)
         ),
         (
+            "snapshot.partial-failure",
+            Snapshot(
+                journalOffset: Offset(1), headOffset: nil, foldVersion: 1,
+                state: Sample.partialFailureState)
+        ),
+        (
             "snapshot.arrival",
             Snapshot(
                 journalOffset: Offset(1), headOffset: nil, foldVersion: 1,

@@ -59,6 +59,14 @@ extension Sample {
         return state
     }()
 
+    static let partialFailureState: ClusterState = {
+        var problem = NodeProblem(.serverSilent, "it serves no clients")
+        problem.keepsVoting = true
+        var state = onsetState
+        state.nodes[n1]?.problems = [problem]
+        return state
+    }()
+
     static let electionState: ClusterState = {
         var problem = NodeProblem(.alarm, "it lacks memory")
         (problem.awaited, problem.blocksWrites) = ([n2], true)

@@ -49,8 +49,11 @@ struct StopProof: RuleComponent {
 
     /// Returns the grant of the permit, or throws if the node may not stop.
     func grantIfSafe(_ permit: Permit) throws(RefusalError) -> PermitGrant {
+        // Two servers that both need a restart would otherwise wait for each other.
+        let isRepair = nodeState.reportsTrouble
         let groups = groupsOfNode.map {
-            StopConditions(ObservedGroup(situation, $0, askedBy: node))
+            StopConditions(
+                ObservedGroup(situation, $0, askedBy: node, countsPartlyFailedVoters: isRepair))
         }
         .filter { !$0.isNewGroupWithUnknownHealth(for: waitingRequest) }
         try throwIfRefused(

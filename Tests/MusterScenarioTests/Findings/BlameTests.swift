@@ -145,6 +145,17 @@ import Testing
         #expect(!scene.text.contains("has another disk now"))
     }
 
+    @Test mutating func `servers that have failed in part leave the majorities standing`() throws {
+        var crash = NodeProblem(.serverSilent, "it has crashed", advice: "get a permit")
+        crash.keepsVoting = true
+        try scene.play([
+            "\(IncidentScene.threeVoters)", .engineGroups(on: "n1", "n2", "n3", missing: []),
+            .report(crash, on: "n2", "n3"), "wait 20s",
+        ])
+        #expect(scene.findings.allSatisfy { $0.severity != .outage }, "\(scene.text)")
+        #expect(scene.text.contains("get a permit"), "\(scene.text)")
+    }
+
     @Test mutating func `voters that only lag are no outage`() throws {
         try scene.play(["\(IncidentScene.threeVoters)", "lag n2 100000; lag n3 100000; wait 30s"])
         #expect(scene.findings.map(\.severity) == [.problem], "\(scene.text)")
@@ -172,7 +183,7 @@ import Testing
             .report(hang, on: "n2"),
         ])
         #expect(
-            scene.text.contains("leave it running") && !scene.text.contains("; restart it"),
+            scene.text.contains("leave it running") && !scene.text.contains("restart"),
             "\(scene.text)")
 
         try scene.play(["silence n2; contact n2; wait 40s"])

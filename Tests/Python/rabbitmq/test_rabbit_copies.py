@@ -216,8 +216,6 @@ class CopyTests(unittest.TestCase):
         advice = until("status has the advice", lambda: re.search(rf"eval '([^`]*)'` on the machine of {self.first.name}", self.status()))
         self.assertNotIn("start_app", self.status())
         self.first.control("eval", advice[1])
-        for broker in self.cluster.brokers[1:]:
-            broker.evaluate(f"begin {MODULE}, Module:hand_over() end")
         until("status has the next step", lambda: "start_app" in self.status())
         self.victim.control("start_app")
         until("the queue has its members", self.is_whole)
@@ -371,14 +369,18 @@ class CopyTests(unittest.TestCase):
         self.victim.evaluate("gen_server:stop(rabbit_sup, shutdown, infinity)")
         until("status has the advice", lambda: "RabbitMQ has crashed inside its process" in self.status())
 
+    def restarts_with_permit(self, broker, *options, meanwhile=lambda: None):
+        self.muster.run("hold", broker.name, "--until-back", *options, "--wait", "--timeout", "5m")
+        broker.kill()
+        meanwhile()
+        broker.start()
+        broker.until_started()
+        self.muster.run("finish", broker.name, "--settle", "0s", "--timeout", "5m")
+
     def test_a_crashed_rabbitmq_returns_by_the_advice(self):
         self.crashes_as_leader()
         self.assertIn(f"`muster hold {self.victim.name} --until-back", self.status())
-        self.advice("hand_over")()
-        self.muster.run("hold", self.victim.name, "--until-back", "--wait", "--timeout", "5m")
-        self.victim.kill()
-        self.victim.start()
-        self.muster.run("finish", self.victim.name, "--settle", "0s", "--timeout", "5m")
+        self.restarts_with_permit(self.victim)
         until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
         self.assertEqual(self.victim.messages("led"), ["old"])
 
@@ -391,20 +393,33 @@ class CopyTests(unittest.TestCase):
         answer = self.muster.run("hold", self.victim.name, "--until-back", "--timeout", "5m", check=False)
         self.assertEqual(answer.returncode, REFUSED, answer.stdout + answer.stderr)
         third.control("eval", until("status has the repair", lambda: re.search(r"eval '(.ra:restart_server.*?)'`", self.status()))[1])
-        self.advice("hand_over")()
         self.muster.run("hold", self.victim.name, "--until-back", "--wait", "--timeout", "5m")
 
-    def test_brokers_that_have_all_crashed_have_a_way_back(self):
+    def test_brokers_that_have_all_crashed_get_their_permits_in_turn(self):
+        self.assertTrue(self.first.publish("orders", "old"))
         for broker in self.cluster.brokers:
             broker.control("stop_app")
             broker.control("start_app")
+        self.declares_stream()
+        until("the queue has its members", self.is_whole)
         for broker in self.cluster.brokers:
             broker.evaluate("gen_server:stop(rabbit_sup, shutdown, infinity)")
-        until("one may begin", lambda: re.search(f"{self.first.name}: [^@]*restart it first", self.status()))
-        self.first.kill()
-        self.first.start()
-        self.first.until_started()
-        until("status has the next step", lambda: "a restart without a permit, of one server at a time" in self.status())
+        until("one may begin", lambda: f"`muster hold {self.first.name} --until-back --already-down" in self.status())
+        self.restarts_with_permit(self.first, "--already-down", "--reason", "crash")
+
+        second, third = self.cluster.brokers[1:]
+        until("the others need ordinary permits", lambda: f"`muster hold {second.name} --until-back --wait" in self.status())
+        until("all groups work", lambda: "lost its majority" not in self.status())
+        self.assertEqual(self.muster.run("hold", self.first.name, "--until-back", check=False).returncode, REFUSED)
+
+        def relies_on_the_third():
+            answer = self.muster.run("hold", third.name, "--until-back", "--already-down", "--reason", "crash", "--timeout", "5m", check=False)
+            self.assertEqual(answer.returncode, REFUSED, answer.stdout + answer.stderr)
+            self.assertTrue(self.first.publish("orders", "confirmed by a crashed broker"))
+        self.restarts_with_permit(second, meanwhile=relies_on_the_third)
+        self.restarts_with_permit(third)
+        until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
+        self.assertEqual(self.first.messages("orders"), ["old", "confirmed by a crashed broker"])
 
     def declares_stream(self):
         self.declares({"events": {"x-queue-type": "stream"}})

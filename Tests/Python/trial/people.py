@@ -101,9 +101,9 @@ class Person:
             finally:
                 self.judge.changed_by_hand = time.monotonic()
 
-    def restart(self, among: list[Machine] | None = None) -> None:
+    def restart(self, among: list[Machine] | None = None, options: str = "--until-back") -> None:
         """One restart, as soon as it is permitted or late."""
-        with self.permit("--until-back", among) as machine:
+        with self.permit(options, among) as machine:
             if machine:
                 self.is_over.wait(self.chance.choice((0, 0, 25)))
                 self.stop_and_start(machine)
@@ -234,7 +234,7 @@ class Person:
                     store.is_given_up |= bool(is_named)
                 line = line.replace("NAME", next(iter(reversed(re.findall(r"\b(?:single|replicated|stream|transient)\d+", sentence))), "NAME"))
             if line.startswith("hold ") and "--until-back" in line:
-                self.restart([self.installation.machine(line.split()[1])])
+                self.restart([self.installation.machine(line.split()[1])], "--until-back" + " --already-down --reason crash" * ("--already-down" in line))
                 for ending in re.findall(r"`muster (finish [^`]+)`", sentence):
                     self.insist(f"{ending} --no-wait")
                 return

@@ -45,6 +45,12 @@ final class BrokerClient: Sendable {
         return try Self.read { () throws(ErlangTerm.Mismatch) in try BrokerSight(answer) }
     }
 
+    /// Looks at a broker that has failed in part; nil if it is connected to no working one.
+    func survivingMembers() async throws(ErlangProblem) -> SurvivingMembers? {
+        let answer = try await call("surviving_members", .list([]))
+        return try Self.read { () throws(ErlangTerm.Mismatch) in try SurvivingMembers(answer) }
+    }
+
     /// Asks RabbitMQ's own check about the stop of this broker.
     func check() async throws(ErlangProblem) -> BrokerCheck {
         let answer = try await call("check", .integer(Int64(Self.checkLimit / .milliseconds(1))))

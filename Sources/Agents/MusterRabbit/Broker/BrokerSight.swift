@@ -155,7 +155,7 @@ extension BrokerSight.Stream {
 }
 
 extension DiskRecords {
-    fileprivate init(_ term: ErlangTerm) throws(ErlangTerm.Mismatch) {
+    init(_ term: ErlangTerm) throws(ErlangTerm.Mismatch) {
         self.init([])
         for entry in try term.elements() {
             let fields = try entry.fields(3)
@@ -169,7 +169,7 @@ extension DiskRecords {
 }
 
 extension BrokerSight.Queue {
-    fileprivate init(_ term: ErlangTerm) throws(ErlangTerm.Mismatch) {
+    init(_ term: ErlangTerm) throws(ErlangTerm.Mismatch) {
         let fields = try term.fields(9)
         name = try QueueName(fields[0], fields[1])
         if !fields[8].isUndefined {

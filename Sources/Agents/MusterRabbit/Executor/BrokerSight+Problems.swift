@@ -57,7 +57,7 @@ extension BrokerSight {
         }
         guard isInMaintenance else {
             // No permit is possible then, and the other broker may have to wait for this member.
-            if roster.others(than: own).contains(where: \.hasPartialFailure),
+            if roster.others(than: own).flatMap(\.problems).contains(where: \.keepsVoting),
                 !defects.contains(.memberWithoutFiles)
             {
                 return found

@@ -59,6 +59,8 @@ extension RabbitExecutor {
             return switch error {
             case .absent(let why), .starting(let why):
                 .unavailable("the broker does not run: \(why)")
+            case .silent(let why) where error.isPartialFailure:
+                .unavailable("the broker does not work: \(why)")
             case .silent(let why): await resultOfUnansweredCheck("the broker does not work: \(why)")
             case .refused(let why), .unusable(let why), .failed(let why):
                 .refused("RabbitMQ's check has no result: \(why)")

@@ -57,6 +57,8 @@ package final class RabbitExecutor: Executor {
         let sight: BrokerSight
         do throws(ErlangProblem) {
             sight = try await client.look()
+        } catch  where error.isPartialFailure {
+            return try await observeSurvivingMembers(after: error)
         } catch {
             return try await unseen(error)
         }
@@ -246,20 +248,45 @@ package final class RabbitExecutor: Executor {
         return isExcluded ? ExclusionCheck.problem(on: options.disk) : nil
     }
 
+    private func observeSurvivingMembers(after cause: ErlangProblem) async throws(ExecutorProblem)
+        -> NodeObservation
+    {
+        let roster = try await roster()
+        let failure = PartialFailure(own: options.node, cause: cause, roster: roster)
+        var problem = await splitWatch.guarding(failure.problem)
+        let members: SurvivingMembers?
+        do throws(ErlangProblem) {
+            members = try await client.survivingMembers()
+        } catch {
+            throw .blocked(problem)
+        }
+        guard let members else {
+            return try await lastKnown(splitWatch.guarding(failure.problemWithoutWorkingBroker))
+        }
+        let (mark, disks) = (folder.mark, members.records.disks { roster[$0]?.store })
+        // Only a working broker can show what has happened to its disk.
+        guard mark.engine != nil, members.disk == mark.member,
+            disks[options.node] == mark.identity.store
+        else { throw .blocked(problem) }
+        var seen = memory.withLock { failure.observation(of: members, on: disks, after: &$0) }
+        problem.keepsVoting = true
+        seen.problems = [problem]
+        seen.engine = engine(nil)
+        seen.space = DiskSpace(of: folder.path)
+        return seen
+    }
+
     /// The observation if the broker cannot be asked.
     private func unseen(
         _ failure: ErlangProblem
     ) async throws(ExecutorProblem) -> NodeObservation {
         let isStarting = failure == .unfinishedStart
         // Without the log, the general advice is still right.
-        let others = isStarting || failure.isPartialFailure ? try? await roster() : nil
-        // The next observation asks again.
-        let handOver =
-            failure.isPartialFailure ? try? await client.command(calling: "hand_over()") : nil
+        let others = isStarting ? try? await roster() : nil
         let problem = UnseenBroker(
             options: options, isKnown: folder.mark.engine != nil, cookies: cookies,
             roster: others ?? SortedMap(),
-            start: startWatch.note(isStarting: isStarting, at: Self.now), handOver: handOver
+            start: startWatch.note(isStarting: isStarting, at: Self.now)
         ).problem(failure)
         switch failure {
         case .absent:

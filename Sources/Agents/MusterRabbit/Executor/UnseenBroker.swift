@@ -13,8 +13,6 @@ struct UnseenBroker {
     /// The nodes that Muster has now; empty if they are not known.
     let roster: SortedMap<NodeID, MemberRecord>
     let start: StartWatch.Course
-    /// The command that moves the broker's leaders away; nil if it is not needed or not known.
-    var handOver: String?
 
     func problem(_ failure: ErlangProblem) -> NodeProblem {
         switch failure {
@@ -32,7 +30,6 @@ struct UnseenBroker {
                 advice:
                     "install the Erlang that the broker uses, and let the agent's user run its `erl`\(alsoTLS)"
             )
-        case .silent(let why) where failure.isPartialFailure: problemOfPartialFailure(why)
         case .silent(let why):
             NodeProblem(
                 .serverSilent, "the broker does not work: \(why)",
@@ -46,7 +43,6 @@ struct UnseenBroker {
     }
 
     private static let absence = "the broker does not run"
-    fileprivate static let partialFailure = "the broker runs, but"
 
     private var alsoTLS: String {
         options.security.map { "; also check --rabbitmq-tls, now \($0)" } ?? ""
@@ -63,28 +59,6 @@ struct UnseenBroker {
         "keep the broker stopped, and move the folder \(options.disk.brokerFolder) to another place. Muster then starts "
             + "it empty, and it copies its quorum queues from the others. If it had the only copy of a queue, such as a "
             + "classic one, Muster reports that and waits for you"
-    }
-
-    /// The restart needs a permit, because the broker's members of quorum queues may still vote. Muster
-    /// counts a stop only if it has seen the server work before, so the owner has to end that permit.
-    private func problemOfPartialFailure(_ why: String) -> NodeProblem {
-        let (node, cluster) = (options.node, roster[options.node]?.cluster)
-        let isFirstOfAllFailed =
-            roster.keys.first { roster[$0]?.hasQueue == true } == node
-            && roster.others(than: node).allSatisfy { !$0.hasQueue || $0.hasPartialFailure }
-        if isFirstOfAllFailed {
-            return NodeProblem(
-                .serverSilent, "\(Self.partialFailure) \(why), and no other broker works",
-                advice:
-                    "check its free disk space, and restart it first. It needs no permit, because no broker serves clients"
-            )
-        }
-        let moveLeaders = handOver.map { ", and move its leaders away with `\($0)`" } ?? ""
-        return NodeProblem(
-            .serverSilent, "\(Self.partialFailure) \(why)",
-            advice:
-                "check its free disk space\(moveLeaders). Then \(NodeProblem.adviceToRestart(node, in: cluster)). "
-                + "Afterwards run `\(CommandText("finish", node.text, of: cluster))`")
     }
 
     private func problemOfAbsence(_ why: String) -> NodeProblem {
@@ -267,15 +241,5 @@ struct UnseenBroker {
                 advice: "\(correction); if that file has the cookie of the other brokers, "
                     + "restart this broker with that cookie\(alsoTLS)")
         }
-    }
-}
-
-extension MemberRecord {
-    /// Whether its broker serves no clients, while its members of quorum queues may still vote.
-    var hasPartialFailure: Bool {
-        liveness == .up
-            && problems.contains {
-                $0.code == .serverSilent && $0.text.hasPrefix(UnseenBroker.partialFailure)
-            }
     }
 }

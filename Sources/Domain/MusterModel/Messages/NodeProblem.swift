@@ -22,6 +22,9 @@ package struct NodeProblem: Hashable, Sendable {
     package var awaited: [NodeID] = []
     /// Whether the engine accepts no writes because of it. The code `noSpace` says that by itself.
     package var blocksWrites = false
+    /// Whether the server has failed only in part: it serves no clients, but the agent still sees its
+    /// members of groups, which go on voting (rule 4.1).
+    package var keepsVoting = false
 
     /// What has changed since the engine's list last led to the node's server (rule 6.16).
     package enum AddressChange: String, CaseIterable, Hashable, Sendable {
@@ -116,7 +119,7 @@ package struct NodeProblem: Hashable, Sendable {
         code == other.code && group == other.group && preventsStart == other.preventsStart
             && followsRemoval == other.followsRemoval && addressChange == other.addressChange
             && unreached == other.unreached && awaited == other.awaited
-            && blocksWrites == other.blocksWrites
+            && blocksWrites == other.blocksWrites && keepsVoting == other.keepsVoting
             && (followsRemoval ? text == other.text : Self.words(text) == Self.words(other.text))
     }
 

@@ -29,6 +29,10 @@ extension NodeProblem: WireObject {
         try field(
             "blocksWrites", &blocksWrites, since: 16, default: false,
             "With alarm: whether the engine accepts no writes because of it.")
+        try field(
+            "keepsVoting", &keepsVoting, since: 20, default: false,
+            "With serverSilent: whether the agent still reports the server's members, which go on voting."
+        )
     }
 }
 

@@ -52,12 +52,12 @@ package struct EngineGroupHealth: Sendable {
 extension NodeState {
     /// Whether the node's agent runs and can query its server.
     fileprivate var isObserved: Bool {
-        liveness == .up
+        liveness == .up && !hasPartialFailure
             && !problems.contains { $0.code == .unobserved || $0.code == .accessRefused }
     }
 
     /// Whether the node's agent reports that the whole server does not work.
     fileprivate var hasStoppedServer: Bool {
-        problems.contains { $0.code.meansServerFailure && $0.group == nil }
+        problems.contains { $0.code.meansServerFailure && $0.group == nil && !$0.keepsVoting }
     }
 }

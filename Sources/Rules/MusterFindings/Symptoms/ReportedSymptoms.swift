@@ -49,10 +49,7 @@ struct ReportedSymptoms {
                 + "and check that it and the other servers can connect to each other"
         case .serverSilent where isNeededForMajority(node):
             return
-                "leave it running until the other voters are back, because a group needs its vote for the majority. "
-                + "If they cannot return first, the last resort is a restart without a permit, of one server at a time. "
-                + "That group may then stop until the server is back"
-                + (problem.preventsStart ? ". In that case, \(problem.advice)" : "")
+                "leave it running until the other voters are back, because a group needs its vote for the majority"
         default: return problem.advice
         }
     }

@@ -86,15 +86,18 @@ package struct ProtectedCopies: RuleComponent {
 
     /// What a restart of the node would do to protected groups.
     package func harms(ofRestarting node: NodeID) -> [Harm] {
-        groups(on: node).filter { wouldLackCopies($0, without: node, since: nil) }
-            .filter { $0.storage != .memory || $0.canSpareMember || !serverLiveness.isDead(node) }
-            .map { $0.harm(without: node, isRestart: true) }
+        let isRepair = nodes[node]?.reportsTrouble == true
+        return groups(on: node).filter {
+            wouldLackCopies($0, without: node, since: nil, isRepair: isRepair)
+        }
+        .filter { $0.storage != .memory || $0.canSpareMember || !serverLiveness.isDead(node) }
+        .map { $0.harm(without: node, isRestart: true) }
     }
 
     /// The protected groups with a copy on the node. Reports about running servers take precedence
-    /// over those about stopped servers, which may be outdated.
+    /// over those about stopped or partly failed servers, which may be outdated.
     package func groups(on node: NodeID) -> [ProtectedGroups] {
-        cluster.protectedGroups(on: node) { serverLiveness.isStopped($0) }
+        cluster.protectedGroups(on: node) { serverLiveness.isStopped($0) || $0.hasPartialFailure }
     }
 
     private func isPresentDisk(_ departingDisk: DepartingDisk) -> Bool {
@@ -134,15 +137,18 @@ package struct ProtectedCopies: RuleComponent {
 
     /// Whether the groups would have fewer reliable copies than they need without `node`.
     ///
-    /// - Parameter since: when the node began to leave. If nil, all other leaving nodes count as
-    ///   gone.
-    private func wouldLackCopies(_ groups: ProtectedGroups, without node: NodeID, since: Timestamp?)
-        -> Bool
-    {
-        groups.copies.count {
+    /// - Parameters:
+    ///   - since: when the node began to leave. If nil, all other leaving nodes count as gone.
+    ///   - isRepair: whether the copies on partly failed servers count (rule 4.1).
+    private func wouldLackCopies(
+        _ groups: ProtectedGroups, without node: NodeID, since: Timestamp?, isRepair: Bool = false
+    ) -> Bool {
+        let staying = groups.copies.filter {
             $0 != node && canRelyOnCopies(on: $0, whileRemoving: node, leavingSince: since)
         }
-            < groups.needed
+        let working = staying.count { nodes[$0]?.hasPartialFailure != true }
+        // Only the agent of a working server can tell whether the other copies keep up.
+        return (isRepair && working > 0 ? staying.count : working) < groups.needed
     }
 
     /// Whether the copies on `other` will remain available when `node` leaves.
@@ -167,6 +173,6 @@ package struct ProtectedCopies: RuleComponent {
         return nodeState.liveness == .up && !nodeState.stopAnnounced && !nodeState.isHeld(at: now)
             && (tombstones[nodeState.identity.store] == nil || servesAfterRemoval)
             && cluster.refusalIfMemberOnOtherDisk(nodeState.identity) == nil
-            && !nodeState.problems.contains(where: \.code.meansServerFailure)
+            && !nodeState.problems.contains { $0.code.meansServerFailure && !$0.keepsVoting }
     }
 }

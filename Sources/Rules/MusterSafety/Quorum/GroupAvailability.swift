@@ -58,11 +58,12 @@ package struct GroupAvailability: RuleComponent {
     ///
     /// A server with a wrong address in the list still works over the connections that it opens itself. An agent
     /// that has fallen silent cannot withdraw its report of an outage. One that watches the wrong server falls
-    /// silent too, and knows nothing about the right one.
+    /// silent too, and knows nothing about the right one. A partly failed server still votes.
     private func worksDespiteReport(_ view: MemberView) -> Bool {
         guard let nodeState = nodes[view.member.node], view.member.isOn(nodeState.identity.store),
             view.contactAge.map({ $0 <= policy.lease }) == true
         else { return false }
+        if nodeState.hasPartialFailure { return !group.isStoppedOrLeaderless(view.member.node) }
         let harmless: [NodeProblem.Code] =
             nodeState.liveness == .up
             ? [.addressWrong] : [.serverDown, .serverSilent, .wrongServer]

@@ -35,17 +35,20 @@ package final class ObservedGroup: RuleComponent {
     private let nodeBeingChanged: NodeID?
     /// Whether flapping voters can count as healthy.
     private let countsFlappingVoters: Bool
+    /// Whether the voters on partly failed servers can count as healthy.
+    private let countsPartlyFailedVoters: Bool
 
     package init(
         _ situation: Situation, _ id: GroupID, askedBy requestingNode: NodeID? = nil,
         nodeBeingChanged: NodeID? = nil,
-        countsFlappingVoters: Bool = false
+        countsFlappingVoters: Bool = false, countsPartlyFailedVoters: Bool = false
     ) {
         self.situation = situation
         self.id = id
         self.requestingNode = requestingNode
         self.nodeBeingChanged = nodeBeingChanged
         self.countsFlappingVoters = countsFlappingVoters
+        self.countsPartlyFailedVoters = countsPartlyFailedVoters
         recordedState = situation.cluster.groups[id] ?? GroupState()
         reports = situation.evidence.group(id)
     }
@@ -213,6 +216,7 @@ package final class ObservedGroup: RuleComponent {
             if !member.isOn(nodeState.identity.store) { return true }
             if cluster.refusalIfIdentityIsInvalid(nodeState) != nil { return true }
             if nodeState.strays.contains(where: { $0.group == group }) { return true }
+            if countsPartlyFailedVoters && nodeState.hasPartialFailure { return false }
             return nodeState.problems.contains {
                 $0.code.meansServerFailure && $0.group ?? group == group
             }
@@ -222,7 +226,7 @@ package final class ObservedGroup: RuleComponent {
             || isStoppedOrLeaderless(member.node) && !DeliberateBug.stoppedServerCounted.isOn
     }
 
-    private func isStoppedOrLeaderless(_ node: NodeID) -> Bool {
+    func isStoppedOrLeaderless(_ node: NodeID) -> Bool {
         let state = selfReportedState(node)
         return state == .stopped || state == .candidate
     }

@@ -51,7 +51,9 @@ package struct PendingEvidence: RuleComponent {
 
     private func isExpectedToSendGroupReports(_ nodeState: borrowing NodeState) -> Bool {
         nodeState.liveness == .up && !nodeState.stopAnnounced
-            && !nodeState.problems.contains { $0.code.meansServerFailure && $0.group == nil }
+            && !nodeState.problems.contains {
+                $0.code.meansServerFailure && $0.group == nil && !$0.keepsVoting
+            }
     }
 
     /// Whether some voter is up, but does not count as healthy yet because too few reports about it

@@ -72,12 +72,15 @@ package struct StopConditions: RuleComponent {
     }
 
     /// The refusal if the leader's report cannot show which voters are healthy. A report is also
-    /// refused as unusable if the engine manages its own members. That refusal is ignored here,
-    /// because a stop changes no members.
+    /// refused as unusable if the engine manages its own members, or if a partly failed leader cannot
+    /// change them. Those refusals are ignored here, because a stop changes no members.
     private var refusalIfHealthIsUnknown: Refusal? {
-        group.refusalIfViewIsUnusable.flatMap {
-            $0.isOfReconciliation ? group.refusalIfTermIsTooNew : $0
-        }
+        guard let refusal = group.refusalIfViewIsUnusable else { return nil }
+        let isOfFailedLeader =
+            refusal.code == .changeNotPermitted
+            && group.leader.flatMap { nodes[$0.node] }?.hasPartialFailure == true
+        return refusal.isOfReconciliation || isOfFailedLeader
+            ? group.refusalIfTermIsTooNew : refusal
     }
 
     private func hasVote(_ node: NodeID) -> Bool {

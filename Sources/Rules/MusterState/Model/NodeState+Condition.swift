@@ -12,6 +12,12 @@ extension NodeState {
         }
     }
 
+    /// Whether the node's server has failed, but only in ways that leave its members voting.
+    package var hasPartialFailure: Bool {
+        problems.contains(where: \.keepsVoting)
+            && problems.allSatisfy { $0.keepsVoting || !$0.code.meansServerFailure }
+    }
+
     /// Why the engine's member list has a wrong address for this node; nil if the agent reports no
     /// address that Muster could correct.
     package var addressChange: NodeProblem.AddressChange? {

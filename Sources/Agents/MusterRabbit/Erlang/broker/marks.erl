@@ -1,9 +1,11 @@
 %%% What tells two disks of a broker apart, and two queues of one name. RabbitMQ does neither: all
 %%% ids of a queue belong to one member.
 
-globals() ->
+globals() -> globals(node()).
+
+globals(Node) ->
   [{proplists:get_value(name, P), proplists:get_value(value, P)}
-    || P <- rabbit_runtime_parameters:list_global()].
+    || P <- erpc:call(Node, rabbit_runtime_parameters, list_global, [])].
 
 %% The records of disks: see DiskRecords.
 records(Globals) ->

@@ -4,10 +4,10 @@
 -export([observe/1, started/1, names/1, record/1, claim/1, change/1, release/1, held/1,
   forget/1, join/1, join_coordinator/1, check/1, sizes/1, witnesses/1, last_copies/1, give_up/1,
   make_up/1, has_start_blocker/1, stranded/1, empty_queues/1, admits/1, locked_out/1,
-  split/1, module/1]).
+  split/1, module/1, surviving_members/1]).
 %% The advice of `muster status` names these.
 -export([finish_declarations/0, shrink_coordinator/1, restore_streams/0, dismiss/1,
-  unite_coordinators/0, hand_over/0]).
+  unite_coordinators/0]).
 
 %% The agent waits for Limit milliseconds. If this went on, the observations of a busy broker would
 %% pile up, and none would end in time.
@@ -45,7 +45,16 @@ sight() ->
 
 sight(Globals) ->
   All = queues(),
-  Queues = [Q || Q <- All, is_quorum(Q)],
+  Seen = member_sights([Q || Q <- All, is_quorum(Q)]),
+  {application:get_env(rabbit, quorum_membership_reconciliation_enabled) =:= {ok, true},
+    has_learners(), disk(), proplists:get_value(internal_cluster_id, Globals), nodes_known(),
+    nodes(), partitions(), records(Globals), alarms() ++ defects(All),
+    [Queue || {Q, Queue} <- Seen, is_current(Q) orelse incarnation(Q) =:= undefined],
+    is_in_maintenance(node()), stream_sights(All), [classic(Q) || Q <- classic_queues(All)],
+    own_groups(nodes_known())}.
+
+%% {Record, Sight} for each of these quorum queues that has a member here.
+member_sights(Queues) ->
   Queues =/= [] andalso check_release(),
   Owners = owners(node(), Queues),
   Here = lists:append([here(Q, server(Q)) || Q <- Queues, not is_taken(Q, Owners)]),
@@ -54,14 +63,7 @@ sight(Globals) ->
   Led =/= [] andalso timer:sleep(50),
   Views = maps:from_list([{Name, view(Id, State, Confirmed)}
     || {{Name, _} = Id, Confirmed, State} <- lists:zip3(Led, Sure, look(Led))]),
-  Seen = [{Q, queue(Q, Entry, maps:get(Name, Views, none))}
-    || {Q, {Name, _, _} = Entry} <- Here],
-  {application:get_env(rabbit, quorum_membership_reconciliation_enabled) =:= {ok, true},
-    has_learners(), disk(), proplists:get_value(internal_cluster_id, Globals), nodes_known(),
-    nodes(), partitions(), records(Globals), alarms() ++ defects(All),
-    [Queue || {Q, Queue} <- Seen, is_current(Q) orelse incarnation(Q) =:= undefined],
-    is_in_maintenance(node()), stream_sights(All), [classic(Q) || Q <- classic_queues(All)],
-    own_groups(nodes_known())}.
+  [{Q, queue(Q, Entry, maps:get(Name, Views, none))} || {Q, {Name, _, _} = Entry} <- Here].
 
 %% Without these functions, a queue would only seem to have no majority, or to refuse each change.
 check_release() ->
@@ -108,11 +110,12 @@ is_taken(Q, Owners) -> maps:get(server(Q), Owners, name(Q)) =/= name(Q).
 %% the start both load the feature flags, and wait for each other.
 require_booted() -> rabbit:is_booted() orelse error(not_started_completely).
 
-queues() ->
-  require_booted(),
-  case code:ensure_loaded(rabbit_db_queue) of
-    {module, _} -> rabbit_db_queue:get_all();
-    _ -> rabbit_amqqueue:list()
+queues() -> require_booted(), queues(node()).
+
+queues(Node) ->
+  case erpc:call(Node, code, ensure_loaded, [rabbit_db_queue]) of
+    {module, _} -> erpc:call(Node, rabbit_db_queue, get_all, []);
+    _ -> erpc:call(Node, rabbit_amqqueue, list, [])
   end.
 
 nodes_known() ->

@@ -17,21 +17,28 @@ running_members() ->
   Entries = try ets:tab2list(ra_state) catch error:badarg -> [] end,
   [{element(1, Entry), element(2, Entry)} || Entry <- Entries, is_pid(whereis(element(1, Entry)))].
 
-%% Lets working brokers lead what this one leads, and returns how many groups it still leads.
-%% A permit needs the report of each leader, and this broker cannot be observed.
-hand_over() ->
-  Working = answering(nodes()),
-  each(fun(Name) -> hand_over(Name, Working) end, led_members()),
-  timer:sleep(1000),
-  {still_leading, length(led_members())}.
+%% What those members say. `SurvivingMembers` reads it. This broker may have no metadata, so the
+%% records of its queues come from the working brokers.
+surviving_members(_) ->
+  Answers = each(fun(Node) -> within(5000, silent, fun() -> metadata_of(Node) end) end, nodes()),
+  case [{Globals, Queues} || {metadata, Globals, Queues} <- Answers] of
+    [{Globals, _} | _] = Copies ->
+      Own = [Q || {_, Queues} <- Copies, Q <- Queues, is_quorum(Q), lists:member(node(), recorded(Q))],
+      {disk(), records(Globals), [Queue || {_, Queue} <- member_sights(undisputed(Own))]};
+    [] ->
+      lists:all(fun(Answer) -> Answer =:= not_working end, Answers) orelse error(no_answer),
+      no_working_broker
+  end.
 
-led_members() -> [Name || {Name, leader} <- running_members()].
+metadata_of(Node) ->
+  case condition(Node) of
+    working -> {metadata, globals(Node), queues(Node)};
+    _ -> not_working
+  end.
 
-%% Only a voter with the whole log can win the election.
-hand_over(Name, Working) ->
-  [#{cluster := Members}] = look([{Name, node()}]),
-  {_, Successor} = lists:max([{Index, Id}
-    || {{_, Node} = Id, #{match_index := Index} = Member} <- maps:to_list(Members),
-    lists:member(Node, Working),
-    maps:get(membership, maps:get(voter_status, Member, #{}), voter) =:= voter]),
-  ra:transfer_leadership({Name, node()}, Successor).
+%% One record for each name. After a partition, two sides can have different queues of one name.
+%% Nobody knows then to which of them the member belongs.
+undisputed(Queues) ->
+  ByName = maps:from_list([{name(Q), Q} || Q <- Queues]),
+  Disputed = [name(Q) || Q <- Queues, incarnation(Q) =/= incarnation(maps:get(name(Q), ByName))],
+  maps:values(maps:without(Disputed, ByName)).
