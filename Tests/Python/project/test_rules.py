@@ -234,6 +234,12 @@ class RulesTests(unittest.TestCase):
         kept = subprocess.run(["git", "ls-files"], cwd=ROOT, capture_output=True, text=True, check=True).stdout.splitlines()
         self.assertEqual([path for path in {*kept, *(file.path for file in tree())} if left.search(path)], [])
 
+    def test_no_dump_of_a_server_is_kept_at_the_top_level(self):
+        """A server that crashes writes into its working directory."""
+        kept = subprocess.run(["git", "ls-files", ":(glob)*"], cwd=ROOT, capture_output=True, text=True, check=True).stdout.splitlines()
+        self.assertEqual({path for path in kept if not path.startswith(".")},
+                         {"CHANGELOG.md", "CONTRIBUTING.md", "LICENSE", "Package.swift", "README.md"})
+
 
 class PagesTests(unittest.TestCase):
     """Pages that list the tests of each rule must name existing tests."""
