@@ -139,6 +139,12 @@ import Testing
             "\(worst)")
     }
 
+    @Test func `of several remaining voters none is named for a forced recovery`() throws {
+        let scene = try scene(IncidentScene.fiveVoters, after: "silence n3 n4 n5; wait 15s")
+        let worst = try #require(scene.findings.first).sentence
+        #expect(worst.contains("find the member with the newest data"), "\(worst)")
+    }
+
     @Test func `nobody is told to add a node during a replacement`() throws {
         var scene = try scene(
             "engine addNeedsAllVoters; " + IncidentScene.threeVoters, after: "silence n3; wait 1m")

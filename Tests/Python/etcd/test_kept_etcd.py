@@ -139,6 +139,25 @@ class KeptTests(unittest.TestCase):
         self.assertEqual(before.count("a new one is formed"), 1)
         self.assertFalse((self.log.folder / "e1/member").exists())
 
+    def test_a_member_goes_on_alone_only_if_no_other_one_runs(self):
+        def force():
+            return self.log.muster("agent", "--force-new-cluster", "--data=e1", *self.urls("e1"), *others, code=None)
+
+        others = [f"--etcd-other=http://127.0.0.1:{self.ports['e2'][0]}"]
+        server = self.child("e1", "server")
+        os.kill(server, signal.SIGSTOP)
+        try:
+            beside_majority = force()
+        finally:
+            os.kill(server, signal.SIGCONT)
+        self.assertEqual(beside_majority.returncode, 6, beside_majority.stderr)
+        self.assertIn(f"another member still runs at http://127.0.0.1:{self.ports['e2'][0]}", beside_majority.stderr)
+        self.assertEqual(self.child("e1", "server"), server)
+
+        self.stop("e2", "e3")
+        self.assertEqual(force().returncode, 0)
+        self.wait_until_ready("e1")
+
     def test_one_node_stops_at_a_time_in_a_cluster_without_a_policy(self):
         self.stop(*NAMES)
         self.lose_log()

@@ -27,13 +27,13 @@ struct GroupWords {
                 "has lost its majority and accepts no writes: "
                     + (running.isEmpty ? "none of its " : "only \(running.count) of ")
                     + "\(counted(running.count + away.count, "voter")) are running; missing: \(context.symptom.nodes.spaced)",
-                waysBack(of: away) + [recovery(from: running.first)], detail: troubles)
+                waysBack(of: away) + [recovery(among: running)], detail: troubles)
         case .noElection(let running, let voters):
             Wording(
                 "has lost its majority and accepts no writes: \(running.count < voters ? "at least " : "")\(running.count) of \(counted(voters, "voter")) "
                     + "are running (\(running.spaced)), but they have no leader"
                     + (voters > 1 ? ", as in a network partition" : ""),
-                [.guess("check the connections between them"), recovery(from: running.first)])
+                [.guess("check the connections between them"), recovery(among: running)])
         case .mayHaveLostWrites(let recovered):
             Wording(
                 "may have lost writes: \(recovered.spaced) came back without entries that were acknowledged, and "
@@ -187,11 +187,18 @@ struct GroupWords {
         ]
     }
 
-    private func recovery(from source: NodeID?) -> Remedy {
+    /// Of several running voters, Muster names none: without a leader it cannot tell which has the newest data.
+    private func recovery(among running: [NodeID]) -> Remedy {
         let example = group.text == "etcd" ? " (--force-new-cluster)" : ""
-        let restore = source == nil ? ", or restore a backup if no member has data" : ""
+        let restore = running.isEmpty ? ", or restore a backup if no member has data" : ""
+        let step =
+            switch running.count {
+            case 0: "force the member with the newest data"
+            case 1: "force \(running[0].text)"
+            default: "find the member with the newest data, stop the others, force that member"
+            }
         return Remedy(
-            "if disks are lost, take a backup, force \(source?.text ?? "one member") to go on alone with the tools of the engine"
+            "if disks are lost, take a backup, \(step) to go on alone with the tools of the engine"
                 + "\(example)\(restore), and then let Muster accept the recovered group with",
             CommandText(.adopt(node: nil), of: context.named)
         ).asLastResort

@@ -18,21 +18,25 @@ enum EtcdErrands {
     static func run(_ call: Invocation) async throws -> ExitCode? {
         guard let errand = options.first(where: { call.flag($0.name) }) else { return nil }
         if call.text("etcd") == nil { throw CommandError.usage("--\(errand.name) needs --etcd") }
-        let trouble = try await EtcdEngine(call, data: "").server.whyNotReady()
-        if errand.name == ready.name {
-            if let trouble { throw CommandError(.unhealthy, "not ready: \(trouble)") }
-            return .ok
+        let server = try EtcdEngine(call, data: "").server
+        if errand.name == force.name {
+            try await forceNewCluster(server, call)
+        } else if let trouble = await server.whyNotReady() {
+            throw CommandError(.unhealthy, "not ready: \(trouble)")
         }
-        if trouble == nil {
-            throw CommandError(.conflict, "the cluster has a majority, so nothing was changed")
-        }
+        return .ok
+    }
+
+    private static func forceNewCluster(_ server: EtcdOptions, _ call: Invocation) async throws {
         guard let data = call.text("data"), let mark = NodeFolder.mark(in: data),
             !NodeFolder.holdsNoData(data, of: mark, EtcdDisk.engine)
         else { throw CommandError(.conflict, "--data has no data of a member") }
+        if let objection = await EtcdForcedStartCheck(server, folder: data).objection() {
+            throw CommandError(.conflict, "\(objection), so nothing was changed")
+        }
         let outcome = await SupervisorOrders(in: data).with([KeptEtcd.force + "=true"])
             .restartServer()
         guard case .succeeded = outcome else { throw CommandError(.failed, "\(outcome.detail)") }
         call.output.note("etcd is started as the only member; see `muster status`")
-        return .ok
     }
 }
