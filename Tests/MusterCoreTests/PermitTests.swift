@@ -244,4 +244,21 @@ struct PermitTests {
         #expect(world.permits(of: 1).isEmpty)
         #expect(world.outcome(of: request) == .failed(.permitEnded(one, "request")))
     }
+
+    @Test mutating func `a release by one owner leaves the permit of another`() {
+        #expect(world.askToStop(1) == nil)
+        #expect(world.askToStop(1, by: "bob") == nil)
+        #expect(world.ask(.release(node: one)) == nil)
+        #expect(world.permits(of: 1).map(\.interval.principal.text) == ["bob"])
+        #expect(world.askToStop(2) != nil)
+    }
+
+    @Test mutating func `the end of a drain leaves the permit of somebody else`() {
+        #expect(world.askToStop(1, by: "bob") == nil)
+        world.state.nodes.update(one) { $0.drained = .zero }
+        #expect(world.ask(.release(node: one)) == nil)
+        #expect(world.state.nodes[one]?.drained == nil)
+        #expect(world.permits(of: 1).map(\.interval.principal.text) == ["bob"])
+        #expect(world.askToStop(2) != nil)
+    }
 }

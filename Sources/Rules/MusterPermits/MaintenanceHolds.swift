@@ -43,7 +43,7 @@ package struct MaintenanceHolds: RuleComponent {
     }
 
     /// Ends the permit that the request names. If it names none, this ends the node's hold, its
-    /// drain and all its permits.
+    /// drain and the permits that `permitsEnded` chooses.
     package func eventsReleasingNode(_ request: Request, _ node: NodeID) throws(RefusalError)
         -> [Event]
     {
@@ -52,14 +52,14 @@ package struct MaintenanceHolds: RuleComponent {
             return try PermitRequest(situation, request, about: node).eventsReleasingPermit(id)
         }
         let nodeState = nodes[node]
+        let endsHoldOrDrain = nodeState?.ordinaryHold != nil || nodeState?.drained != nil
         var events =
             requestAdmission.eventsRejectingWaitingRequests(for: request) {
                 $0.holdsNode && $0.node == node
             }
-            + (nodeState?.eventsEndingAllPermits ?? [])
-        if nodeState?.ordinaryHold != nil || nodeState?.drained != nil {
-            events.append(.node(.released(node, why: .request)))
-        }
+            + permitsEnded(by: request, of: nodeState, besideHoldOrDrain: endsHoldOrDrain)
+            .flatMap { $0.eventsToEnd(on: node, .request) }
+        if endsHoldOrDrain { events.append(.node(.released(node, why: .request))) }
         if !events.isEmpty {
             return events
                 + RemovalDeadlines(situation).eventsRestartingDelay(of: node, because: .released)
@@ -68,6 +68,20 @@ package struct MaintenanceHolds: RuleComponent {
         // node afterwards.
         if nodeState?.lastPermitEnd?.why == .back || nodeState?.plannedStop != nil { return [] }
         throw RefusalError(.notHeld(node))
+    }
+
+    /// The permits that a release ends if it names none.
+    ///
+    /// Whoever ends a hold, a drain or their own permit may not know that somebody else is about to stop
+    /// the node. So other people's permits end only if the release can mean nothing else.
+    private func permitsEnded(
+        by request: Request, of nodeState: NodeState?, besideHoldOrDrain: Bool
+    )
+        -> [Permit]
+    {
+        let all = nodeState?.permits?.all ?? []
+        let own = all.filter { $0.interval.principal == request.principal }
+        return besideHoldOrDrain || !own.isEmpty ? own : all
     }
 
     /// Pauses all automation.

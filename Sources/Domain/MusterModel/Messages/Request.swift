@@ -60,7 +60,7 @@ package struct Request: Hashable, Sendable {
         case holdUntilFinished(node: NodeID, lasting: Duration)
         /// End one's own permit, when the node has been healthy for the settling time.
         case finish(node: NodeID, settling: Duration, needsBoot: Bool)
-        /// End the hold and all permits of the node, or only the permit that the request names.
+        /// End the hold, the drain and permits of the node (rule 7.13), or only the permit that the request names.
         case release(node: NodeID)
         /// Move the replicas of a node to other nodes. It stays in the cluster.
         case drain(node: NodeID)

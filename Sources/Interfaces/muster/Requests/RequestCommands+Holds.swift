@@ -88,11 +88,12 @@ extension RequestCommands {
     static let release = command(
         "release", "end the hold and the permits of a node, or use it for replicas again",
         discussion: """
-            Without --permit, this also ends the permits that other people have for the node. Muster \
-            then lets other nodes stop, so make sure that nobody is still going to stop this one.
+            Without --permit, this ends the hold and the drain of the node, and your own permits. If \
+            there are none of these, it ends the permits of other people. Muster then lets other nodes \
+            stop, so make sure that nobody is still going to stop this one.
             """,
         examples: [
-            .init("release n3 --reason done", "end the hold and all permits of n3"),
+            .init("release n3 --reason done", "end the hold of n3, and your permits for it"),
             .init("release n3 --permit r-5f0c2d1e9a7b4c36", "end only this permit"),
         ],
         options: [RequestOptions.permit]

@@ -133,7 +133,9 @@ struct Adviser: ComponentWithAllocator {
                     .replace(node: node, with: nil), to: "replace \(name), if its server is gone"),
                 Advice(.remove(node: node), to: "remove \(name), if its server is gone"),
             ]
-        case .held: return [Advice(.release(node: node), to: "end the hold of \(name)")]
+        // The owner of a permit may be about to stop the node. The finding about that permit has its own advice.
+        case .held where nodes[node]?.permits == nil:
+            return [Advice(.release(node: node), to: "end the hold of \(name)")]
         case .floor:
             // Prefer nodes that are already learners as the successor.
             let others = nodes.filter { $0.key != node && $0.value.liveness == .up }
