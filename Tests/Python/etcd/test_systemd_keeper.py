@@ -161,6 +161,8 @@ class SystemdKeeperTests(unittest.TestCase):
         self.assertEqual(self.count("nodeStopAnnounced"), 1)
         self.upgrade()
         self.wait_for_next_start()
+        self.run_script((ROOT / "packaging/debian/muster.prerm").read_text(), "remove")
+        self.assertEqual(self.machine.state(UNIT), "inactive")
         self.assertNotIn("has requested the removal", self.said())
         self.assertEqual(self.servers(), self.server)
 
