@@ -215,7 +215,7 @@ class Person:
             self.tell(f"reads, and does: {sentence}")
             self.empty_and_delete(self.installation.machine(found[1]), found[2].split())
             return
-        if found := re.search(r"([\w@]+): .* may not know, such as ([^;]+);.* `(touch [^`]+)`", sentence):
+        if found := re.search(r"(\w+@\w+): [^;]* may not know, such as ([^;]+);.* `(touch [^`]+)`", sentence):
             if self.is_over.is_set():
                 self.tell(f"reads, and does: {sentence}")
                 peers = re.search(r"all brokers except (.+?)\. Then", sentence)

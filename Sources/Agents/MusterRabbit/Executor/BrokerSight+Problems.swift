@@ -56,21 +56,15 @@ extension BrokerSight {
                     isAdmitted: roster[own]?.membership == .member))
         }
         guard isInMaintenance else {
-            // No permit is possible then, and the other broker may have to wait for this member.
-            if roster.others(than: own).flatMap(\.problems).contains(where: \.keepsVoting),
-                !defects.contains(.memberWithoutFiles)
-            {
-                return found
-                    + problemsOfQueues(after: memory, ", and another broker has failed") { _ in
-                        Self.adviceToStartMembers(on: own)
-                    }
-            }
             return found
                 + problemsOfQueues(after: memory) { queue in
-                    defects.contains(.memberWithoutFiles)
-                        ? Self.adviceToCopyAgain(to: own, in: roster[own]?.cluster)
-                        : "\(restart). "
-                            + Self.adviceToDropMember(of: queue, on: own)
+                    if defects.contains(.raftEnded) { return restart }
+                    let others = roster.others(than: own).flatMap(\.problems)
+                    return StoppedMemberAdvice(
+                        broker: own, queue: queue,
+                        lacksFiles: defects.contains(.memberWithoutFiles),
+                        canMusterAddMember: !others.contains(where: \.keepsVoting)
+                    ).text
                 }
         }
         // RabbitMQ has stopped its members on purpose.
@@ -188,28 +182,7 @@ extension BrokerSight {
             "if it stays so, run `rabbitmqctl eval 'C = rabbit_stream_coordinator, is_pid(whereis(C)) "
             + "andalso ra:add_member([{C, N} || N <- nodes()], {C, node()}).'` on its machine")
 
-    private static func adviceToCopyAgain(to own: NodeID, in cluster: ClusterID?) -> String {
-        "the member's files are missing, and a restart does not help: run `\(CommandText("drain", own.text, of: cluster))`, "
-            + "and then `\(CommandText("release", own.text, of: cluster))`, so that the broker gets new copies"
-    }
-
-    private static func adviceToStartMembers(on own: NodeID) -> String {
-        "leave the broker running, and bring back only its members with `\(own.rabbitmqctl) eval '[ra:restart_server(quorum_queues, "
-            + "{element(1, amqqueue:get_pid(Q)), node()}) || Q <- rabbit_amqqueue:list_local_quorum_queues()].'`"
-    }
-
-    private static func adviceToDropMember(of queue: QueueName, on own: NodeID) -> String {
-        let words = ["delete_member", "--vhost", queue.host, queue.queue, own.text]
-        let command = ([own.command("rabbitmq-queues")] + words.map(ShellWords.quoted)).joined(
-            separator: " ")
-        return
-            "If the member stays down after that, its files are probably damaged. While your permit lasts, "
-            + "drop it with `\(command)`, and Muster adds a new one"
-    }
-
-    private func problemsOfQueues(
-        after memory: QueueMemory, _ circumstance: String = "", repair: (QueueName) -> String
-    )
+    private func problemsOfQueues(after memory: QueueMemory, repair: (QueueName) -> String)
         -> [NodeProblem]
     {
         // A queue that is being declared or deleted has no running member for a moment.
@@ -221,11 +194,8 @@ extension BrokerSight {
                 .other, group: first.name.group,
                 "the broker runs, but its member of the queue \(first.name.group) does not"
                     + (stopped.count > 1
-                        ? ", nor that of \(counted(stopped.count - 1, "other queue"))" : "")
-                    + circumstance,
-                advice:
-                    repair(first.name)
-            )
+                        ? ", nor that of \(counted(stopped.count - 1, "other queue"))" : ""),
+                advice: repair(first.name))
         }
     }
 

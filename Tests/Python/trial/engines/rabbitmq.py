@@ -75,6 +75,8 @@ class RabbitMQ(Engine):
         self.reconciles = self.chooses("reconciliation", is_offered=release() >= (3, 13))
         # When each broker has last answered a client.
         self.served: dict[str, float] = {}
+        # The stopped members that a person has tried to start, each as the command that would drop it.
+        self.started_members: set[str] = set()
 
     def node(self, machine: Machine) -> str:
         return f"rabbit@{machine.name}"
@@ -208,6 +210,18 @@ class RabbitMQ(Engine):
         last.shell(f"systemctl stop {self.units}; RABBITMQ_MNESIA_BASE={DATA} {program('rabbitmqctl')} force_boot; systemctl start {self.units}")
         return True
 
+    def replace_member(self, machine: Machine, advice: str) -> bool:
+        """Drops a stopped member whose files are missing, or whose start a person has already tried."""
+        if not (found := re.search(rf"`rabbitmq-queues (-n {self.node(machine)} delete_member [^`]*)`", advice)):
+            return False
+        if "files are missing" not in advice and found[1] not in self.started_members:
+            self.started_members.add(found[1])
+            return False
+        self.started_members.discard(found[1])
+        lines = [found[1], found[1].replace("delete_member", "add_member")] if "with add_member" in advice else [found[1]]
+        machine.shell("; ".join(f"timeout 45 {program('rabbitmq-queues')} {line}" for line in lines))
+        return True
+
     def follow(self, advice: str) -> bool:
         awaited = re.search(r"probably waits for ((?:rabbit@m\d ?)+).*run `rabbitmqctl force_boot`", advice)
         if awaited and self.force_boot(awaited[1].split()):
@@ -226,6 +240,8 @@ class RabbitMQ(Engine):
                 return True
             if f"replace its file {folder}/schema.DAT" in advice:
                 return self.copy_schema(machine)
+            if self.replace_member(machine, advice):
+                return True
             if f"`rabbitmqctl -n {self.node(machine)} resume_listeners`" in advice:
                 machine.shell(f"{program('rabbitmqctl')} -n {self.node(machine)} resume_listeners")
             if lines := re.findall(rf"`rabbitmqctl (-n {self.node(machine)} (?:suspend_listeners|close_all_connections)[^`]*)`", advice):
