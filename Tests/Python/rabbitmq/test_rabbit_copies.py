@@ -5,6 +5,7 @@
 """
 import pathlib
 import re
+import shlex
 import signal
 import sys
 import time
@@ -340,17 +341,30 @@ class CopyTests(unittest.TestCase):
         self.muster.run("configure", "--replicas", "4")
         until("it has a replica", lambda: newcomer.name in self.muster.voters()["orders"])
 
+    def test_a_queue_that_is_declared_just_before_the_join_resets_the_broker_stays(self):
+        newcomer = self.cluster.new_broker()
+        self.muster.beside(newcomer)
+        newcomer.start()
+        newcomer.until_started()
+        until("the agent has seen the broker", lambda: "runs alone" in self.status())
+        # The join waits for the end of a process with this name, after its first look at the queues.
+        newcomer.evaluate("register(rabbit_boot, spawn(fun() -> receive go_on -> ok end end))")
+        newcomer.evaluate(f"""begin {MODULE},
+            is_pid(spawn(fun() -> persistent_term:put(joined, Module:join(<<"{self.first.name}">>)) end)) end""")
+        until("the join waits", lambda: newcomer.evaluate("length(element(2, process_info(whereis(rabbit_boot), monitored_by)))"))
+        newcomer.declare(["late"])
+        until("the queue has a message", lambda: newcomer.publish("late", "confirmed"))
+        newcomer.evaluate("rabbit_boot ! go_on")
+        self.assertEqual(until("the join has ended", lambda: newcomer.evaluate("persistent_term:get(joined, false)")), "has_queues")
+        self.assertEqual(newcomer.messages("late"), ["confirmed"])
+
     def test_a_member_whose_folder_is_missing_gets_a_new_copy_by_the_advice(self):
         self.assertTrue(self.first.publish("orders", "old"))
         self.victim.evaluate("""begin
             ra:stop_server(quorum_queues, {'%2F_orders', node()}),
             file:del_dir_r(ra_env:server_data_dir(quorum_queues, ra_directory:uid_of(quorum_queues, '%2F_orders'))) end""")
-        until("status has the advice", lambda: f"a restart does not help: run `muster drain {self.victim.name}" in self.status())
-        # With only three brokers, the queue has two members for a moment.
-        self.muster.run("configure", "--replicas", "2", "--voters-min", "2")
-        self.muster.request("drain", self.victim.name, cluster="mq")
-        self.muster.request("release", self.victim.name, cluster="mq")
-        self.muster.run("configure", "--replicas", "3")
+        advice = until("status has the advice", lambda: re.search(r"a restart does not help: drop it with `rabbitmq-queues -n \S+ ([^`]+)`", self.status()))
+        self.victim.control(*shlex.split(advice[1]), tool="rabbitmq-queues")
         until("the broker has its replica again", self.is_whole)
         self.assertEqual(self.victim.messages("orders"), ["old"])
 
@@ -361,6 +375,8 @@ class CopyTests(unittest.TestCase):
         until("the queue has its members", lambda: self.is_whole() and "start_app" not in self.status())
 
     def crashes_as_leader(self):
+        # Otherwise Muster may move the leadership away for the balance.
+        self.muster.run("configure", "--placement", "observe")
         # After `start_app`, the process outlasts a crash of RabbitMQ.
         self.victim.control("stop_app")
         self.victim.control("start_app")
@@ -394,6 +410,23 @@ class CopyTests(unittest.TestCase):
         self.assertEqual(answer.returncode, REFUSED, answer.stdout + answer.stderr)
         third.control("eval", until("status has the repair", lambda: re.search(r"eval '(.ra:restart_server.*?)'`", self.status()))[1])
         self.muster.run("hold", self.victim.name, "--until-back", "--wait", "--timeout", "5m")
+
+    def test_a_damaged_member_beside_a_crashed_rabbitmq_is_replaced_by_the_advice(self):
+        self.crashes_as_leader()
+        third = next(each for each in self.cluster.brokers if each not in (self.first, self.victim))
+        third.evaluate("""begin
+            ra:stop_server(quorum_queues, {'%2F_led', node()}),
+            Folder = ra_env:server_data_dir(quorum_queues, ra_directory:uid_of(quorum_queues, '%2F_led')),
+            file:write_file(filename:join(Folder, "config"), "damaged") end""")
+        advice = until("status has the repair", lambda: re.search("start the member with.*?another broker has failed", self.status()))[0]
+        third.control("eval", re.search("eval '(.*?)'`", advice)[1])
+        self.assertFalse(third.evaluate("is_pid(whereis('%2F_led'))"))
+        arguments = shlex.split(re.search(r"delete_member ([^`]+)`, and repeat that with add_member", advice)[1])
+        for command in ("delete_member", "add_member"):
+            third.control(command, *arguments, tool="rabbitmq-queues")
+        self.restarts_with_permit(self.victim)
+        until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
+        self.assertEqual(third.messages("led"), ["old"])
 
     def test_brokers_that_have_all_crashed_get_their_permits_in_turn(self):
         self.assertTrue(self.first.publish("orders", "old"))

@@ -142,12 +142,24 @@ join(Text) ->
       %% A stop in the last moment of its start would end the whole broker.
       Boot = monitor(process, rabbit_boot),
       receive {'DOWN', Boot, _, _, _} -> ok end,
+      join_without_clients(Other);
+    {[_], _} -> has_queues;
+    _ -> ok
+  end.
+
+%% The join deletes all queues of this broker. So no client may declare one after the last look.
+join_without_clients(Other) ->
+  catch rabbit_maintenance:suspend_all_client_listeners(),
+  catch rabbit_maintenance:close_all_client_connections(),
+  case catch queues() of
+    [] ->
       rabbit:stop(),
       Result = (catch global:trans({muster_join, self()}, fun() -> join_admitted(Other) end, [Other], 10)),
       rabbit:start(),
       case Result of {kept, Why} -> Why; _ -> result(Result) end;
-    {[_], _} -> has_queues;
-    _ -> ok
+    _ ->
+      catch rabbit_maintenance:resume_all_client_listeners(),
+      has_queues
   end.
 
 %% The coordinator may have lost members since the start of this broker.
