@@ -1,5 +1,6 @@
 import MusterCore
 import MusterModel
+import Testing
 
 /// Five healthy voters whose agents report streams, and a manager that decides when it is told to.
 struct CopyScene: Deciding {
@@ -86,6 +87,25 @@ struct CopyScene: Deciding {
         seen.heard.appended = state.at
         evidence.groups.update(VotingGroup.group) { $0.view = seen }
         decide(.fact(.groupObserved(GroupsReport(observer: seen.leader, groups: [report]))))
+    }
+
+    /// Skips to the end of the node's replacement, after which it is a healthy voter on its present disk.
+    mutating func completeReplacement(of node: NodeID) throws {
+        let store = try #require(state.nodes[node]).identity.store
+        (state.changes[node], state.seats) = (nil, Seats())
+        state.nodes.update(node) { $0.blank = false }
+        state.groups.update(VotingGroup.group) { group in
+            group.closedAt = nil
+            guard let place = group.configuration?.members.firstIndex(where: { $0.node == node })
+            else { return }
+            group.configuration?.members[place].store = store
+        }
+        evidence.groups.update(VotingGroup.group) { group in
+            guard
+                let place = group.view?.view.members.firstIndex(where: { $0.member.node == node })
+            else { return }
+            group.view?.view.members[place].member.store = store
+        }
     }
 
     var commands: [Command] {

@@ -103,6 +103,23 @@ struct LastCopyTests {
             scene.givenUp == ["audit"] && scene.state.refusalIfLastCopiesAreMissing(on: one) == nil)
     }
 
+    @Test mutating func `a loss that was accepted for one disk does not cover the next removal`()
+        throws
+    {
+        startEmptyWithLastCopy()
+        #expect(scene.ask(.replace(node: one, with: one), risking: "stream") == nil)
+        scene.work()
+        #expect(scene.commands.map(\.risks.groups) == [["stream"]])
+        #expect(scene.state.nodes[one]?.lastCopies?.risks.groups == ["stream"])
+
+        try scene.completeReplacement(of: one)
+        scene.work()
+        #expect(scene.ask(.remove(node: one), .belowFloor) == nil)
+        scene.work()
+        #expect(scene.commands.map(\.action) == [.removeMember, .removeMember])
+        #expect(scene.commands.last?.risks.isEmpty == true)
+    }
+
     @Test mutating func `a placed cluster gives such a node nothing until a person agrees`() {
         scene.state.policy?.replicas = 5
         startEmptyWithLastCopy()

@@ -214,6 +214,7 @@ enum GoldenMessages {
             ("decision.inventory", Sample.decision(cause, Sample.inventoryEvents, full: false)),
             ("decision.authority", Sample.authorityDecision),
             ("decision.copies", Sample.decision(cause, Sample.copyEvents, full: false)),
+            ("decision.risks", Sample.decision(cause, Sample.endOfRisks, full: false)),
             ("decision.permits", Sample.permitDecision()),
             ("decision.gate", Sample.gateDecision(cause)),
             ("decision.space", Sample.decision(cause, Sample.spaceEvents, full: false)),

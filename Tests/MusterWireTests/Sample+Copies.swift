@@ -17,6 +17,8 @@ extension Sample {
         .removal(.blocked(n3, .copiesPending("the stream orders"), proofs: [])),
     ]
 
+    static let endOfRisks: [Event] = [.node(.acceptedRisksEnded(n1))]
+
     static let copyState: ClusterState = {
         var (state, copies) = (inventoryState, LastCopies())
         copies.apply(waiver)

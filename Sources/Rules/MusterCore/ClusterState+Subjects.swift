@@ -28,7 +28,7 @@ extension ClusterState {
                 result.append(.removal(node))
             }
             if changes.place(holding: node) != nil || nodeState.hasPermit
-                || nodeState.missesLastCopies
+                || nodeState.missesLastCopies || hasOutdatedRisks(nodeState)
                 || nodeState.needsAddressRepair || mayNeedChange(nodeState, reportedGroups)
             {
                 nodeSubjects.append(.change(node))

@@ -154,10 +154,10 @@ struct Decider: ComponentWithAllocator {
         }
     }
 
-    /// Evaluates a node in this order: missing last copies, its address, its permits, its
+    /// Evaluates a node in this order: its last copies, its address, its permits, its
     /// proposals, its change, and the stop of its servers or the clearing of its disk.
     private func evaluateNode(_ node: NodeID, _ listener: VerdictListener) {
-        if let events = eventsForFoundCopiesOrAddressRepair(of: node) {
+        if let events = eventsForLastCopiesOrAddressRepair(of: node) {
             _ = listener(.change(node), .act(events))
             return
         }
@@ -191,9 +191,14 @@ struct Decider: ComponentWithAllocator {
         )
     }
 
-    /// The events that record that missing last copies were found on another node, or that correct
-    /// the node's address.
-    private func eventsForFoundCopiesOrAddressRepair(of node: NodeID) -> NonEmptyEvents? {
+    /// The events that end outdated accepted risks, record that missing last copies were found on
+    /// another node, or correct the node's address.
+    private func eventsForLastCopiesOrAddressRepair(of node: NodeID) -> NonEmptyEvents? {
+        if nodes.look(node, { $0.lastCopies != nil }) == true, let nodeState = nodes[node],
+            cluster.hasOutdatedRisks(nodeState)
+        {
+            return NonEmptyEvents(.node(.acceptedRisksEnded(node)))
+        }
         if nodes.look(node, { $0.missesLastCopies }) == true,
             let event = LastCopyGuard(situation, of: node)?.eventIfCopiesFoundElsewhere
         {

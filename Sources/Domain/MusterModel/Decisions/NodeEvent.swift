@@ -16,6 +16,8 @@ package enum NodeEvent: Hashable, Sendable {
     indirect case copiesMissed(NodeID, [LastCopies.Disk])
     /// A person has accepted the loss of last copies on its disks.
     indirect case copiesGivenUp(NodeID, LastCopies.Waiver)
+    /// The losses that people have accepted for it are over, and do not cover a later removal.
+    case acceptedRisksEnded(NodeID)
     case stopAnnounced(NodeID)
     indirect case leaveAnnounced(NodeID, reason: String)
     case suspected(NodeID, lastHeard: Timestamp, by: Principal?)
@@ -80,7 +82,8 @@ package enum NodeEvent: Hashable, Sendable {
             .matchNoted(let node, _, _), .drained(let node, _, _), .held(let node, _),
             .released(let node, _, _), .joinRefused(let node, _, _), .joined(let node),
             .removed(let node, _, _), .forgotten(let node), .spaceObserved(let node, _),
-            .inventoryChanged(let node, _), .copiesMissed(let node, _), .copiesGivenUp(let node, _):
+            .inventoryChanged(let node, _), .copiesMissed(let node, _), .copiesGivenUp(let node, _),
+            .acceptedRisksEnded(let node):
             (node, nil)
         }
     }

@@ -4,8 +4,8 @@ package struct LastCopies: Hashable, Sendable {
     package var missing: [Disk] = []
     /// What people have given up, the newest last.
     package var givenUp: [Disk] = []
-    /// What such requests have accepted since the node got its present disk. Commands carry it, because
-    /// an agent may know of more copies than its manager.
+    /// What such requests have accepted. Commands carry it, because an agent may know of more copies
+    /// than its manager. It ends when the node gets another disk, or is an ordinary member again.
     package var risks = AcceptedRisks()
 
     package init() {}

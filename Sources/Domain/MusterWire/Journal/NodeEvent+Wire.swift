@@ -18,7 +18,7 @@ extension NodeEvent: EventPart {
         .logAccepted(.zero), .inventoryChanged(.zero, .zero),
         .stopAllowed(.zero, grant: nil), .wentAway(.zero), .serverSeen(.zero, .zero),
         .permitChanged(.zero, .zero, why: .finished), .copiesMissed(.zero, []),
-        .copiesGivenUp(.zero, .zero),
+        .copiesGivenUp(.zero, .zero), .acceptedRisksEnded(.zero),
     ]
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -40,6 +40,10 @@ extension NodeEvent: EventPart {
             try field.kind("copiesGivenUp", &node, "A person has accepted the loss of last copies.")
             try waiver.visit(&field)
             field.set(&self, to: .copiesGivenUp(node, waiver))
+        case .acceptedRisksEnded(var node):
+            try field.kind(
+                "acceptedRisksEnded", &node, "The losses that were accepted for it are over.")
+            field.set(&self, to: .acceptedRisksEnded(node))
         case .inventoryChanged(var node, var inventory):
             try field.kind("inventoryChanged", &node, "Its agent reports another inventory.")
             try field("inventory", &inventory, "The ids of its members, and its protected groups.")

@@ -89,6 +89,8 @@ extension Messages {
         case .wentAway(let node): "the server of \(node.text) has stopped, as its hold allows"
         case .copiesMissed(let node, let disks): CopyWords.missing(disks, of: node)
         case .copiesGivenUp(let node, let waiver): CopyWords.givenUp(waiver, on: node)
+        case .acceptedRisksEnded(let node):
+            "the losses that were accepted for \(node.text) do not cover a later removal"
         case .serverSeen(let node, _): "the server of \(node.text) runs"
         case .permitChanged(let node, let new, let why): PermitWords(of: node).sentence(new, why)
         case .released(let node, let why, let permit): words(why, of: node, permit)

@@ -118,7 +118,8 @@ extension Messages {
             "a disk that was removed because of silence can join again if the join policy allows it"
         case .removed:
             "a disk that was removed for another reason than silence returns only by request"
-        case .copiesMissed, .copiesGivenUp: "only a person gives up a last copy; rule 4.12"
+        case .copiesMissed, .copiesGivenUp, .acceptedRisksEnded:
+            "only a person gives up a last copy; rule 4.12"
         case .started, .groupsChanged, .groupsAdded, .problemsChanged, .stopAnnounced,
             .leaveAnnounced, .refused, .conflictEnded, .syncChanged, .drained, .released,
             .joinRefused, .joined, .forgotten, .strayEnded, .spaceObserved, .logAccepted,

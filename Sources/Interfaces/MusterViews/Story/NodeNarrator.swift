@@ -50,7 +50,7 @@ struct NodeNarrator {
             [.tells(.init(start: "\(node) could not copy", group: group, end: ": \(reason)"))]
         case .seenUp, .copiesMissed, .copiesGivenUp, .forgotten, .stopAllowed: [verbatim]
         case .groupsChanged, .groupsAdded, .spaceObserved, .inventoryChanged, .matchNoted,
-            .syncChanged, .serverSeen:
+            .syncChanged, .serverSeen, .acceptedRisksEnded:
             []
         }
     }

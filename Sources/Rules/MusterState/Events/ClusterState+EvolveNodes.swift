@@ -33,7 +33,7 @@ extension ClusterState {
             .syncChanged,
             .held, .released, .joinRefused, .strayObserved, .strayEnded, .spaceObserved,
             .inventoryChanged, .stopAllowed, .wentAway, .serverSeen, .permitChanged, .copiesMissed,
-            .copiesGivenUp:
+            .copiesGivenUp, .acceptedRisksEnded:
             // These events change only the state of their node, which was updated above.
             break
         }

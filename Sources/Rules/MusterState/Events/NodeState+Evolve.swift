@@ -15,6 +15,7 @@ extension NodeState {
         case .copiesGivenUp(_, let waiver):
             lastCopies = lastCopies ?? LastCopies()
             lastCopies?.apply(waiver)
+        case .acceptedRisksEnded: lastCopies?.risks = AcceptedRisks()
         case .stopAnnounced: stopAnnounced = true
         case .leaveAnnounced: leaving = true
         case .suspected: setLiveness(.suspect, at: now)

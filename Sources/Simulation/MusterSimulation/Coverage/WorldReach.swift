@@ -13,6 +13,7 @@ package enum WorldReach {
         "clusterForgotten": "nobody begins a cluster of a world by mistake",
         "addressAsked": "no server of a world moves",
         "addressSettled": "no server of a world moves",
+        "acceptedRisksEnded": withCopies,
         "copiesGivenUp": withCopies,
         "copiesMissed": withCopies,
         "inventoryChanged": withCopies,
