@@ -149,6 +149,8 @@ class DiskTests(unittest.TestCase):
             wait_for("its agent reports it", lambda: "dataCorrupt" in muster.run("status", check=False).stdout)
             self.assertIsNone(server.process.poll())
             self.assertEqual(muster.run("hold", other.name, "--cluster", "kv", "--until-back", "--dry-run", check=False).returncode, 6)
+            self.assertIn(f"`muster hold {server.name} --until-back --wait", " ".join(muster.run("status", check=False).stdout.split()))
+            muster.run("hold", server.name, "--cluster", "kv", "--until-back", "--wait", "--timeout", "5m")
             etcd.kill(server)
             self.wait_for_new_member(etcd, muster, server, before)
 

@@ -45,11 +45,14 @@ final class DataWatch: Sendable {
         }
         last.withLock { [look] in $0 = look }
         guard look.isGone else { return nil }
+        let permit = CommandText(
+            "hold", mark.identity.node.text, options: ["--until-back", "--wait"], of: mark.cluster)
         return NodeProblem(
             .corrupt,
             "its server still runs, but the server's files in \(folder.path) are gone, so it cannot start again",
             advice:
-                "if the files were only moved, put them back; otherwise stop the server, so that the node can "
-                + "join again with the data of the others")
+                "if the files were only moved, put them back; otherwise run `\(permit)`, and stop the server only if that "
+                + "command succeeds. The node can then join again with the data of the others. If the others "
+                + "cannot do without this server, take a backup from it while it runs")
     }
 }
