@@ -8,7 +8,7 @@ package struct CredentialOwner: Hashable, Sendable, CustomStringConvertible {
     /// The cluster of a node or an observer; nil for the other roles.
     package private(set) var cluster: ClusterID?
 
-    /// What somebody may do. docs/guides/https.md has the table.
+    /// What somebody may do. docs/guides/https-reference.md has the table.
     package enum Role: String, CaseIterable, Sendable {
         case node, observer, reader, `operator`
 
