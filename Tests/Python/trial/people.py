@@ -191,6 +191,14 @@ class Person:
             else:
                 self.use_engine(notice)
 
+    def end_unused_permits(self) -> bool:
+        """Runs the release that `status` advises for each permit whose owner has ended the work. Returns whether there was one."""
+        _, notices = advice_in(self.installation.query("status"))
+        lines = re.findall(r"will not stop \S+ any more, run `muster (release [^`]+)`", " ".join(notices))
+        for line in lines:
+            self.insist(line)
+        return bool(lines)
+
     def use_engine(self, sentence: str) -> bool:
         with contextlib.suppress(*NO_ANSWER):
             if self.delete_remains(sentence) | self.engine.follow(sentence):

@@ -114,6 +114,9 @@ class Trial:
             well_since = (well_since or now) if status.get("isWell") and not (is_busy and now < end - CALMING / 2) else None
             if well_since and self.judge.last_whole > well_since and now - well_since > 10:
                 return
+            # While somebody has a permit, the absence of that server is planned, and only a notice.
+            if well_since and now - well_since > 20 and person.end_unused_permits():
+                well_since = None
             if well_since and now - well_since > 60:
                 self.judge.find(f"status is well, but the engine is not whole: {self.judge.broken}; away: {' '.join(self.judge.away_since)}")
                 return
