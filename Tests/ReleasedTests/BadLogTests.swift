@@ -62,6 +62,8 @@ import Testing
     @Test(arguments: bad)
     func `an unusable log is refused with the reason and stays unchanged`(_ bad: Bad) async throws {
         try await withLog { program in
+            // The release may have been frozen during another boot.
+            try await program.openAfterBoot()
             try program.change(bad.change)
             let content = try program.content()
             for words in [["nodes"], ["log"], ["verify"]] {

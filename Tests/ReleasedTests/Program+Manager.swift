@@ -1,4 +1,5 @@
 import Foundation
+import MusterLog
 import MusterLogChoice
 import MusterManager
 import MusterReleases
@@ -34,6 +35,11 @@ extension Program {
             guard let result else { throw CancellationError() }
             return (result, output.text.withLock { $0 })
         }
+    }
+
+    /// Opens the log as its first writer since the boot, which gives the heartbeats a new file.
+    func openAfterBoot() async throws {
+        try await LogChoice.open("sqlite:" + log.path(), for: .write).close()
     }
 
     private final class Output: Sendable {
