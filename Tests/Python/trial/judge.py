@@ -5,6 +5,7 @@ import time
 from clients import NO_ANSWER, Clients
 from engines.base import Group, Unavailable
 from installation import Installation
+from machines import Disk
 
 # Muster need not know of a fault that is younger than this many seconds.
 GRACE = 15
@@ -38,6 +39,8 @@ class Judge:
         self.last_led: dict[str, float] = {}
         # Since when each server has been ended, frozen or cut off.
         self.away_since: dict[str, float] = {}
+        # The disk on which each server has last run.
+        self.last_disk: dict[str, Disk] = {}
         # The machines that somebody may stop at any moment, with the time of the permit.
         self.permitted: dict[str, float] = {}
         # The running servers that a hook has stopped and that are not judged yet: when, which others were away, and which links were cut.
@@ -96,7 +99,9 @@ class Judge:
     def look_at_processes(self) -> None:
         now = time.monotonic()
         for machine in self.installation.machines:
-            if machine.runs(self.engine.program) and not machine.cut_off_since:
+            if runs := machine.runs(self.engine.program):
+                self.last_disk[machine.name] = machine.disk
+            if runs and not machine.cut_off_since:
                 self.away_since.pop(machine.name, None)
             else:
                 self.away_since.setdefault(machine.name, now)
@@ -126,6 +131,9 @@ class Judge:
         self.permitted[machine] = time.monotonic()
         # The voters may have changed just before the answer.
         time.sleep(3)
+        # If the server has not run since its disk was lost, the machine has no vote that a stop could take.
+        if any(self.last_disk.get(machine) is not each.disk for each in self.installation.machines if each.name == machine):
+            return
         self.check_majorities(dict(self.groups), machine, away, cuts, "may stop")
 
     def check_majorities(self, groups: dict[str, Group], machine: str, away: set[str], cuts: Cuts, what: str) -> None:

@@ -12,6 +12,8 @@ from ordinary_stores import FILES
 from .base import HURRY, PASSWORD, Engine, Group, Unavailable, block_of_guide
 
 SERVER = FILES / "usr/sbin/nats-server"
+# Only this error says that a message is missing. A stream without a leader answers with another one.
+NO_MESSAGE_FOUND = 10037
 
 
 class Connection:
@@ -105,8 +107,11 @@ class Nats(Engine):
         with contextlib.closing(Connection(machine, "app", 30)) as connection:
             for number in range(1, last + 1):
                 connection.send(f"$JS.API.STREAM.MSG.GET.{store}", {"seq": number})
-                if message := connection.answer().get("message"):
-                    keys.add(json.loads(base64.b64decode(message["data"]))[0])
+                answer = connection.answer()
+                if "message" in answer:
+                    keys.add(json.loads(base64.b64decode(answer["message"]["data"]))[0])
+                elif answer["error"].get("err_code") != NO_MESSAGE_FOUND:
+                    raise Unavailable(answer["error"].get("description"))
         return keys
 
     def groups(self) -> dict[str, Group]:
