@@ -116,3 +116,7 @@ view_of_leader({_, Own} = Id, #{leader_id := Id, cluster := Cluster, last := Las
   {maps:get(current_term, State), maps:get(commit_index, State), Index, Term,
     maps:get(cluster_change_permitted, State), Confirmed, Members};
 view_of_leader(_, _, _) -> none.
+
+%% `erpc` would wrap an error of this broker, and the agent could not name a function that it lacks.
+call_on(Node, Module, Function, Arguments) when Node =:= node() -> apply(Module, Function, Arguments);
+call_on(Node, Module, Function, Arguments) -> erpc:call(Node, Module, Function, Arguments).

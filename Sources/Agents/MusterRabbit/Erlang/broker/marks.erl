@@ -5,7 +5,7 @@ globals() -> globals(node()).
 
 globals(Node) ->
   [{proplists:get_value(name, P), proplists:get_value(value, P)}
-    || P <- erpc:call(Node, rabbit_runtime_parameters, list_global, [])].
+    || P <- call_on(Node, rabbit_runtime_parameters, list_global, [])].
 
 %% The records of disks: see DiskRecords.
 records(Globals) ->

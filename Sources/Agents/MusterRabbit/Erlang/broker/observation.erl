@@ -113,9 +113,9 @@ require_booted() -> rabbit:is_booted() orelse error(not_started_completely).
 queues() -> require_booted(), queues(node()).
 
 queues(Node) ->
-  case erpc:call(Node, code, ensure_loaded, [rabbit_db_queue]) of
-    {module, _} -> erpc:call(Node, rabbit_db_queue, get_all, []);
-    _ -> erpc:call(Node, rabbit_amqqueue, list, [])
+  case call_on(Node, code, ensure_loaded, [rabbit_db_queue]) of
+    {module, _} -> call_on(Node, rabbit_db_queue, get_all, []);
+    _ -> call_on(Node, rabbit_amqqueue, list, [])
   end.
 
 nodes_known() ->
