@@ -4,6 +4,7 @@ import MusterKafka
 import MusterLog
 import MusterModel
 import MusterTesting
+import Synchronization
 import Testing
 
 /// Reactions of the client to errors from brokers. The mock brokers return the errors that a test
@@ -66,6 +67,23 @@ struct KafkaErrorTests {
             let last = try await log.append(record("last"))
             let found = try await texts(log, Int(last.offset.value) + 1).dropLast()
             #expect(found.last == "z" && found.count >= stored + 2, "\(found.count) \(stored)")
+        }
+    }
+
+    @Test func `appends that begin while the producer fails are completed`() async throws {
+        // librdkafka copies a record between its check for a fatal error and the queue. A large one takes long.
+        let large = record(String(repeating: "x", count: 4 << 20))
+        for _ in 0..<10 {
+            try await withBrokers { brokers, log in
+                _ = try await log.append(record("a"))
+                brokers.fail(.produce, with: [RD_KAFKA_RESP_ERR_OUT_OF_ORDER_SEQUENCE_NUMBER])
+                let records = [record("b")] + Array(repeating: large, count: 8)
+                let completed = Mutex(0)
+                for each in records { log.submit(each) { _ in completed.withLock { $0 += 1 } } }
+                try await eventually("every append is completed") {
+                    completed.withLock { $0 } == records.count
+                }
+            }
         }
     }
 

@@ -239,7 +239,7 @@ final class KafkaProducer: Sendable {
             let made = ContinuousClock.now
             guard let failure = serve(live) else { break }
             if case .permission = failure { state.withLock { $0.refusal = failure } }
-            purge(live)
+            retireProducer()
             failWaiting(with: failure)
             if state.withLock({ $0.isClosed }) { break }
             replaced()
@@ -315,24 +315,29 @@ final class KafkaProducer: Sendable {
         }
     }
 
-    /// Fails all waiting submissions, and drops the unusable producer.
     private func failWaiting(with failure: LogError) {
         let waiting = state.withLock { state in
-            defer { (state.waiting, state.live) = ([], nil) }
+            defer { state.waiting = [] }
             return state.waiting
         }
         for submission in waiting { submission.completion(.failure(failure)) }
     }
 
-    private func purge(_ live: KafkaClient) {
-        rd_kafka_purge(live.handle, RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT)
-        for _ in 0..<100 where rd_kafka_outq_len(live.handle) > 0 {
+    /// Drops the producer, and completes every submission that it has accepted.
+    ///
+    /// The producer is taken away first: librdkafka checks for a fatal error before it queues a record,
+    /// so a concurrent `submit` could queue one after the purge. Nobody would ever complete that record.
+    private func retireProducer() {
+        guard let live = state.withLock({ $0.live.take() }) else { return }
+        // A purge misses the records that librdkafka is just moving between its queues.
+        while rd_kafka_outq_len(live.handle) > 0 {
+            rd_kafka_purge(live.handle, RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT)
             rd_kafka_poll(live.handle, 20)
         }
     }
 
     private func end() {
-        if let live = state.withLock({ $0.live }) { purge(live) }
+        retireProducer()
         state.withLock { $0.isClosed = true }
         failWaiting(with: .closed(log: options.url))
         ended.open()
