@@ -247,11 +247,11 @@ class LostDiskTests(ControllerCase):
 
 
 class ReturnTests(ControllerCase):
-    def hooks(self, controller):
+    def hooks(self, controller, formatting="--no-initial-controllers"):
         """The options for hooks that note their names. The test starts and stops the servers."""
         folder = self.kraft.folder / f"{controller.name}-hooks"
         folder.mkdir(mode=0o700)
-        bodies = {"startMember": "", "stopMember": "", "prepareNode": shlex.join(controller.formatting("--no-initial-controllers"))}
+        bodies = {"startMember": "", "stopMember": "", "prepareNode": shlex.join(controller.formatting(formatting))}
         for name, body in bodies.items():
             (folder / name).write_text(f"#!/bin/sh\necho {name} >>'{folder}/called'\n{body}\n")
             (folder / name).chmod(0o700)
@@ -310,6 +310,19 @@ class ReturnTests(ControllerCase):
         self.assertEqual(set(self.called(combined)), {"startMember"})
         read = self.kraft.tool("consumer.ConsoleConsumer", *topic, "--partition", "0", "--offset", "0", "--max-messages", "2")
         self.assertLessEqual({"first", "second"}, set(read.split()))
+
+    def test_a_disk_that_the_hook_formats_as_a_voter_is_started_only_after_the_advice(self):
+        self.form(*(self.kraft.new() for _ in range(3)), options=lambda each: self.hooks(each, "--standalone"))
+        controller = self.follower()
+        store = self.removed(controller)
+        controller.kill()
+        self.request("add", controller.name)
+        self.until("the agent has decided", lambda: "would vote without data" in self.status() or "startMember" in self.called(controller))
+        self.assertNotIn("startMember", self.called(controller))
+        (controller.data / LOG).rename(self.kraft.folder / "moved")
+        self.until("it is to start", lambda: "startMember" in self.called(controller))
+        controller.start()
+        self.until_it_votes(controller, instead_of=store)
 
     def test_only_the_metadata_log_and_the_format_leave_a_controller(self):
         self.form(*(self.kraft.new() for _ in range(3)), options=self.hooks)

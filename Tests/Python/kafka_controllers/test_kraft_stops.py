@@ -78,6 +78,28 @@ class PermitTests(test_kraft_controllers.ControllerCase):
         self.until("the permit ends", lambda: not self.node(self.first).get("heldUntil"))
         self.write(second, "pair")
 
+    def test_a_broker_with_a_topic_that_kafka_hides_from_the_agent_gets_no_permit(self):
+        self.first, *others = self.kraft.new(is_broker=True), self.kraft.new(), self.kraft.new()
+        for each in self.kraft.controllers:
+            each.more |= {"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                          "allow.everyone.if.no.acl.found": "true"}
+        # Without a super user, several founders could not elect their first leader.
+        self.form(self.first, options=lambda each: ["--kafka-broker", each.broker])
+        for each in others:
+            each.format("--no-initial-controllers")
+            each.start()
+            self.start_agent(each)
+            self.until(f"{each.name} runs", lambda each=each: each.listens() and self.node(each) and not self.node(each).get("problems"))
+            self.request("add", each.name)
+            self.until_it_votes(each)
+        self.create("salaries", "1")
+        rule = "--bootstrap-server", self.first.broker, "--topic", "salaries", "--allow-principal", "User:payroll", "--force"
+        self.kraft.tool("AclCommand", "--add", *rule)
+        self.until("Kafka hides the topic", lambda: "salaries" not in self.topics("--list"))
+        self.assertIn("may not describe the topic salaries", self.permit(self.first, code=6))
+        self.kraft.tool("AclCommand", "--remove", *rule)
+        self.assertIn("salaries-0 will pause", self.permit(self.first, "--wait"))
+
     def test_a_broker_whose_partitions_are_unknown_gets_no_permit(self):
         combined, controller, other = self.kraft.new(is_broker=True), self.kraft.new(), self.kraft.new()
         self.form(combined, controller, other)

@@ -24,6 +24,15 @@ extension KafkaConnection {
         return found
     }
 
+    /// The topics on this broker that the user may not describe.
+    func hiddenTopics(of cluster: String) throws(KafkaProblem) -> Set<String> {
+        let stored = try StoredTopics(asking: self).names
+        let unlisted = stored.subtracting(try allPartitions(of: cluster).map(\.topic))
+        if unlisted.isEmpty { return [] }
+        // A topic may have been deleted between the two answers.
+        return unlisted.intersection(try StoredTopics(asking: self).names)
+    }
+
     /// Nil if the user may not read them.
     private static func rules(in topic: DescribedSettings) throws(KafkaProblem)
         -> KafkaPartition.TopicRules?

@@ -27,6 +27,9 @@ struct KraftBroker {
     func checkRestart(in quorum: KraftQuorum) async -> EngineCheck {
         let running = Set((quorum.voters + quorum.observers).filter(quorum.isRecent).map(\.seat.id))
         do throws(KafkaProblem) {
+            if let topic = try await hiddenTopics().min() {
+                return .refused("the agent may not describe the topic \(topic); \(Self.permission)")
+            }
             let partitions = try await partitions()
             if let text = Self.unreadSettings(of: partitions) {
                 return .refused("\(text); \(Self.permission)")
@@ -44,6 +47,12 @@ struct KraftBroker {
         }
     }
 
+    private func hiddenTopics() async throws(KafkaProblem) -> Set<String> {
+        try await client.ask(address) { [disk] connection throws(KafkaProblem) in
+            try connection.hiddenTopics(of: disk.cluster)
+        }
+    }
+
     private static func unreadSettings(of partitions: [KafkaPartition]) -> String? {
         partitions.filter { $0.settings == nil }.map(\.topic).min().map {
             "the agent may not read min.insync.replicas of the topic \($0)"
@@ -56,5 +65,5 @@ struct KraftBroker {
 
     private static let option = "check --kafka-broker"
     private static let permission =
-        "allow its user the operation DescribeConfigs on all topics (kafka-acls.sh --topic '*')"
+        "allow its user the operations Describe and DescribeConfigs on all topics (kafka-acls.sh --topic '*')"
 }

@@ -25,7 +25,24 @@ extension KraftDisk {
     /// Whether the directory was formatted with `--initial-controllers` or `--standalone`, as far as
     /// its first snapshot still exists.
     static func hasInitialVoters(_ path: String) -> Bool {
-        LocalFile.exists(log(in: path) + "/00000000000000000000-0000000000.checkpoint")
+        LocalFile.exists(firstSnapshot(in: path))
+    }
+
+    /// Whether the format names this disk as a voter, and no controller has run on it yet. Its controller would
+    /// vote without data, or lead a quorum of its own.
+    func isFormattedAsFounder(in path: String) throws(LocalProblem) -> Bool {
+        guard Self.hasInitialVoters(path),
+            try !LocalFile.names(in: Self.log(in: path)).contains(where: { $0.hasSuffix(".log") })
+        else { return false }
+        let id = [directory.high, directory.low].flatMap { word in
+            (0..<8).reversed().map { UInt8(truncatingIfNeeded: word >> (8 * $0)) }
+        }
+        // Kafka does not compress this snapshot, so it has the directory id of each voter as it is.
+        return try LocalFile.content(of: Self.firstSnapshot(in: path), max: 1 << 20).contains(id)
+    }
+
+    private static func firstSnapshot(in path: String) -> String {
+        log(in: path) + "/00000000000000000000-0000000000.checkpoint"
     }
 
     /// Keeps whether the running server is also a broker. If its partitions are in other

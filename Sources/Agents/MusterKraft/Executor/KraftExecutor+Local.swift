@@ -70,6 +70,7 @@ extension KraftExecutor {
     private func start(_ work: Work, _ disk: KraftDisk) async -> CommandOutcome {
         if await !isListening(), let hooks = hooks?.with(variables(disk)) {
             do throws(LocalProblem) {
+                if try disk.isFormattedAsFounder(in: folder.path) { return refusalOfFounder }
                 try await setOwnVoteAside(disk)
             } catch {
                 return .failed(.failed, error.description)
@@ -88,6 +89,14 @@ extension KraftExecutor {
             hooks == nil
                 ? "nobody has started the controller, and the agent has no --hooks to do it"
                 : "the controller was started and does not answer")
+    }
+
+    private var refusalOfFounder: CommandOutcome {
+        .failed(
+            .preconditionFailed,
+            "\(folder.path) was formatted with --standalone or --initial-controllers, so the controller would vote "
+                + "without data; move only \(KraftDisk.log(in: folder.path)) out of its directory, "
+                + "and always format with --no-initial-controllers")
     }
 
     private func isListening() async -> Bool {

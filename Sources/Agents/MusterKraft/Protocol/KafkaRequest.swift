@@ -4,6 +4,7 @@ enum KafkaRequest: CaseIterable {
     case saslHandshake
     case apiVersions
     case describeConfigs
+    case describeLogDirs
     case saslAuthenticate
     case describeQuorum
     case describeCluster
@@ -16,6 +17,7 @@ enum KafkaRequest: CaseIterable {
         case .saslHandshake: 17
         case .apiVersions: 18
         case .describeConfigs: 32
+        case .describeLogDirs: 35
         case .saslAuthenticate: 36
         case .describeQuorum: 55
         case .describeCluster: 60
@@ -28,7 +30,7 @@ enum KafkaRequest: CaseIterable {
     var version: Int16 {
         switch self {
         case .saslHandshake, .describeCluster: 1
-        case .apiVersions: 3
+        case .apiVersions, .describeLogDirs: 3
         case .metadata: 12
         case .describeConfigs: 4
         case .saslAuthenticate, .describeQuorum: 2
