@@ -13,25 +13,21 @@ struct StoppedMemberAdvice {
     /// Whether Muster can add a member. It cannot while the queue relies on a partly failed broker.
     let canMusterAddMember: Bool
 
-    /// An advice has a limited length. Long names are left out, so that no command is cut.
     var text: String {
-        let words = ["delete_member", "--vhost", queue.host, queue.queue, broker.text]
-        let command = [broker.command("rabbitmq-queues")] + words.map(ShellWords.quoted)
-        let complete = text(droppingWith: command.joined(separator: " "))
-        let problems = [NodeProblem(.other, "", advice: complete)]
-        return problems.limited == problems
-            ? complete : text(droppingWith: "rabbitmq-queues delete_member")
-    }
-
-    private func text(droppingWith command: String) -> String {
         let addition =
             canMusterAddMember
             ? "Muster adds a new one"
             : "repeat that with add_member, because another broker has failed"
-        let replacement = "drop it with `\(command)`, and \(addition)"
+        let replacement = "drop it with `\(dropCommand)`, and \(addition)"
         return lacksFiles
             ? "the member's files are missing, and a restart does not help: \(replacement)"
             : "start the member with `\(startCommand)`. If it stays down, its files are damaged: \(replacement)"
+    }
+
+    private var dropCommand: String {
+        let words = ["delete_member", "--vhost", queue.host, queue.queue, broker.text]
+        return ([broker.command("rabbitmq-queues")] + words.map(ShellWords.quoted))
+            .joined(separator: " ")
     }
 
     private var startCommand: String {

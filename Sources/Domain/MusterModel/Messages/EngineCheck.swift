@@ -19,7 +19,7 @@ package struct EngineCheck: Hashable, Sendable {
     private init(_ result: Result, harms: [Harm] = [], detail: String = "") {
         self.result = result
         self.harms = harms
-        self.detail = detail.cut(toBytes: 500)
+        self.detail = detail.cutOutsideCommands(toBytes: 2000)
     }
 
     /// The engine has looked. Without harms, it agrees.

@@ -133,6 +133,8 @@ extension [NodeProblem] {
     package static var countMax: Int { 16 }
     /// The maximum size of a text in bytes.
     private static var bytesMax: Int { 500 }
+    /// An advice has room for commands with the longest names.
+    private static var adviceBytesMax: Int { 2000 }
 
     /// Those that do not only follow a removal.
     package var present: [NodeProblem] { filter { !$0.followsRemoval } }
@@ -144,7 +146,7 @@ extension [NodeProblem] {
         for code in order where found.count < Self.countMax {
             for var problem in self where problem.code == code {
                 problem.text = problem.text.cut(toBytes: Self.bytesMax)
-                problem.advice = problem.advice.cut(toBytes: Self.bytesMax)
+                problem.advice = problem.advice.cutOutsideCommands(toBytes: Self.adviceBytesMax)
                 if !found.contains(where: problem.isSame) { found.append(problem) }
             }
         }

@@ -8,4 +8,14 @@ extension String {
         while end > startIndex, utf8[end] & 0xC0 == 0x80 { end = utf8.index(before: end) }
         return String(unicodeScalars[..<end]) + "…"
     }
+
+    /// Like `cut(toBytes:)`, but a command in backticks is kept or left out as a whole. A part of a command
+    /// could do something else, for example to a queue with a shorter name.
+    package func cutOutsideCommands(toBytes most: Int) -> String {
+        guard utf8.count > most else { return self }
+        let kept = cut(toBytes: most).unicodeScalars
+        let endsInCommand = !kept.count { $0 == "`" }.isMultiple(of: 2)
+        guard endsInCommand, let start = kept.lastIndex(of: "`") else { return String(kept) }
+        return String(kept[..<start]) + "…"
+    }
 }
