@@ -64,6 +64,7 @@ enum GoldenMessages {
                         problems: [Sample.problem, Sample.problemLeast]))
             ),
             ("groupObserved.inventory", .groupObserved(Sample.inventoryReport)),
+            ("groupObserved.permits", .groupObserved(Sample.permitsReport)),
             ("groupObserved.space", .groupObserved(Sample.spaceReport)),
             ("groupObserved.repeated", .groupObserved(Sample.repeatingReport)),
             ("nodeGroups.gone", .nodeGroups(identity, version: 2, Sample.shortenedList)),

@@ -6,6 +6,12 @@ extension Sample {
     static let serverRun = ServerRun(
         store: store(3), serverStart: 7, machineStart: 8, process: Incarnation(2))
 
+    static let permitsReport: GroupsReport = {
+        var report = GroupsReport(observer: identity, groups: [])
+        report.permits = PermitSpan(since: time(1), until: time(2))
+        return report
+    }()
+
     static let stopAnswer: StopAnswer = {
         var answer = StopAnswer(to: time(1), server: .running)
         (answer.age, answer.serverStart) = (.milliseconds(40), 7)

@@ -35,6 +35,7 @@ extension MemberRecord {
         problems = known.problems
         inventory = state.inventory(of: known)
         question = state.stopQuestion(for: node)
+        permits = known.permitSpan
         givenUp = known.lastCopies?.risks ?? AcceptedRisks()
         isRemovedByOthers =
             state.tombstones[known.identity.store].map { $0.reason == .external && !$0.stopped }

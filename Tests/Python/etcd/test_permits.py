@@ -100,6 +100,30 @@ class PermitTests(unittest.TestCase):
         wait_for("the last permit has ended", lambda: not self.is_held(self.one))
         self.muster.run("verify", "--strict")
 
+    def test_a_permit_still_counts_after_the_restore_of_an_older_backup(self):
+        backup = str(self.muster.folder / "muster.backup")
+        self.muster.run("backup", backup)
+        self.assertEqual(self.hold(self.one, "ann", "--until-finished", "--wait"), 0)
+        # Muster records a restart only from an agent that has read the permit.
+        self.restart(self.one)
+        wait_for("Muster has seen the restart", lambda: self.stops(self.one) == 1)
+        for process in self.muster.processes:
+            process.kill()
+            process.wait()
+
+        self.muster.environment["MUSTER_LOG"] = f"sqlite:{self.muster.folder}/restored.db"
+        self.muster.run("restore", backup)
+        self.muster.start("manager", [test_etcd.MUSTER, "manager"])
+        starts = {name: self.muster.ask("node", name)["start"] for name in self.servers}
+        for server in self.etcd.servers:
+            self.muster.beside(self.etcd, server)
+        wait_for("the agents have started", lambda: all(self.muster.ask("node", name)["start"] != starts[name] for name in starts))
+        self.assert_stays_held(self.one)
+        self.assertIn(f"muster release {self.one}", " ".join(self.muster.run("status", check=False).stdout.split()))
+        self.muster.run("release", self.one, "--as", "ann")
+        self.assertEqual(self.hold(self.two, "bob", "--until-back", "--wait"), 0)
+        self.muster.run("verify", "--strict")
+
     def test_an_upgrade_waits_for_a_reboot_that_begins_after_its_program(self):
         with Writer(self.etcd) as writer:
             process = self.upgrade(self.one, self.two, "--settle", "15s")

@@ -20,6 +20,7 @@ internal import MusterWire
 /// | `MembersView` | What has the manager published about the nodes? |
 /// | `IdentityCheck` | Does the manager still take this process for the node? |
 /// | `StopAnswers` | What is the answer to a question about a planned stop? |
+/// | `PermitMemory` | Which permits of the node may the journal have lost? |
 ///
 /// ```
 ///             ┌────────────── new store ──────────────┐
@@ -80,6 +81,7 @@ package struct AgentLoop: Sendable {
     private var inventoryReporter = InventoryReporter()
     private var spaceReporter: SpaceReporter
     private var stopAnswers = StopAnswers()
+    private var permitMemory: PermitMemory
     private var viewNumbering = ViewNumbering()
 
     /// The progress of this number of snapshots fits into a heartbeat even with the longest group
@@ -120,6 +122,7 @@ package struct AgentLoop: Sendable {
         announcer = NodeAnnouncer(settings: settings, boot: boot)
         identityCheck = IdentityCheck(now: now)
         spaceReporter = SpaceReporter(observationInterval: settings.observationInterval)
+        permitMemory = PermitMemory(memory)
         commands.restore(from: memory, &outbox)
     }
 
@@ -282,7 +285,7 @@ package struct AgentLoop: Sendable {
         case .groupReport(let state): groupReporter.acknowledge(state, at: index, now: now, &outbox)
         case .commandOutcome(let id):
             commands.outcomeWasAcknowledged(id, brokerTime: brokerClock.latest(now), &effects)
-        case .groupList, .problems, .space, .inventory, .other: break
+        case .groupList, .permits, .problems, .space, .inventory, .other: break
         }
     }
 
@@ -402,6 +405,7 @@ package struct AgentLoop: Sendable {
             phase = .announcing
             expectsNoData = observation.isBasedOnDiskFiles && observation.engine == nil
             announcer.announce(identity, observation, &outbox)
+            permitMemory.report(by: identity, &outbox)
         } else if isAnnouncementOverridden {
             announcer.repeatAnnouncement(identity, observation, &outbox)
         } else if let before {
@@ -543,6 +547,7 @@ package struct AgentLoop: Sendable {
         }
         guard record.store == identity.store, record.start == identity.start else { return }
         identityCheck.noteRecordOfOwnStart(record, announcedAt: announcer.announcedAt)
+        permitMemory.follow(record, &effects)
         evidenceSender.follow(listener: record.listener)
         effects.logIfChanged(
             "refusal", .warning,

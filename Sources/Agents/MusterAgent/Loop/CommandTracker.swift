@@ -130,7 +130,7 @@ package struct CommandTracker: Sendable {
             guard let problem else { return id }
             refuse(id, .failed, "not begun: \(problem)", &outbox)
         case .ended(let id, let outcome): report(id, outcome, &outbox)
-        case .reported: break
+        case .reported, .permits: break
         }
         return nil
     }

@@ -11,8 +11,8 @@ internal import MusterWire
 ///
 /// Invariants:
 /// - A fact is in flight at most once at a time. Sending a fact again is harmless.
-/// - The list of the node's groups is acknowledged before `nodeUp` is sent, and the first `nodeUp`
-///   before all other facts except the node's problems.
+/// - The list of the node's groups and its permits are acknowledged before `nodeUp` is sent, and the
+///   first `nodeUp` before all other facts except the node's problems.
 ///
 /// Example: a node with thousands of groups adds two parts of its list, `nodeUp`, and its disk
 /// space. `send` appends the two parts. After both acknowledgements `send` appends `nodeUp`, and
@@ -47,6 +47,8 @@ package struct FactOutbox: Sendable {
         case nodeUp
         /// A part of the list of the node's groups, or a change of that list.
         case groupList
+        /// The permits that the agent remembers from before this start.
+        case permits
         /// The complete list of the node's problems.
         case problems
         case groupReport(SortedMap<GroupID, ReportedGroupState>)
@@ -116,8 +118,8 @@ package struct FactOutbox: Sendable {
     private func maySend(_ entry: Entry, isNodeAnnounced: Bool) -> Bool {
         if entry.token != nil { return false }
         switch entry.kind {
-        case .groupList, .problems: return true
-        case .nodeUp: return !contains(.groupList)
+        case .groupList, .permits, .problems: return true
+        case .nodeUp: return !contains(.groupList) && !contains(.permits)
         // A manager ignores reports about groups that the node does not list.
         case .groupReport: return isNodeAnnounced && !containsAnnouncement
         case .commandOutcome, .space, .inventory, .other: return isNodeAnnounced

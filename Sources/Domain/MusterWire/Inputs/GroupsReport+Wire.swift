@@ -27,6 +27,10 @@ extension GroupsReport: WireObject {
             "On the topic heartbeats: earlier reports of this start that hold again, by rising marks."
         )
         try field("inventory", &inventory, since: 5, "On the topic events; absent: unchanged.")
+        try field(
+            "permits", &permits, since: 20,
+            "On the topic events: the permits in the node's last record of members before this start."
+        )
     }
 }
 

@@ -40,6 +40,8 @@ package struct MemberRecord: Hashable, Sendable {
     package var isRemovedByOthers = false
     /// Whether its current start has announced that it stops.
     package var isStopping = false
+    /// Set while somebody may stop it.
+    package var permits: PermitSpan?
 
     /// A group that the node is a member of, or whose data it has.
     package struct GroupEntry: Hashable, Sendable {
@@ -176,6 +178,7 @@ extension MemberRecord: WireObject {
         try field(
             "stopping", &isStopping, since: 10, default: false,
             "Whether its current start has announced that it stops.")
+        try field("permits", &permits, since: 20, "Present while somebody may stop it.")
     }
 }
 

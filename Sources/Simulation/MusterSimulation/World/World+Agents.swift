@@ -162,6 +162,8 @@ extension World {
             append(token, message, causation, ofAgent: index)
         case .note(let token, let note):
             nodes[index].journal += LocalJournal.lines([note])
+            // The agent does not wait for this note.
+            if case .permits = note { return }
             give(index, .noted(token: token), in: dice.time(1, 8))
         case .carryOut(let work): try carryOut(work, on: index)
         case .observe:
