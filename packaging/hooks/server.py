@@ -92,6 +92,13 @@ def port(address: str, number: int, usual: str) -> int:
     return split(address)[1] + ports[number] - ports[0]
 
 
+def listener(address: str) -> int | None:
+    """The inode of the socket that listens at the port on this machine. A restart changes it."""
+    rows = [line.split() for table in pathlib.Path("/proc/net").glob("tcp*") for line in table.read_text().splitlines()]
+    inodes = {int(row[9]) for row in rows if row[3] == "0A" and row[1].endswith(f":{split(address)[1]:04X}")}
+    return inodes.pop() if len(inodes) == 1 else None
+
+
 def tls() -> ssl.SSLContext | None:
     if "tls-authority" not in SETTINGS:
         return None

@@ -21,7 +21,7 @@ import server
 from server import DATA, SETTINGS, STATE
 
 RUN, RELOAD, LOCK = STATE / "run", STATE / "reload", STATE / "lock"
-# It allows one start without the engine's folder. At a later one, a member would have forgotten its votes.
+# It allows one start without the engine's data. At a later one, a member would have forgotten its votes.
 FIRST = STATE / "first"
 # Lines of the shell that set the environment of the server.
 VARIABLES = STATE / "variables"
@@ -35,8 +35,8 @@ KEPT_VARIABLES = ("MUSTER_NODE", "MUSTER_OWN_ADDRESS", "MUSTER_MEMBERS", "MUSTER
 
 @dataclasses.dataclass(frozen=True)
 class Service:
-    # The engine's folder in the data directory.
-    folder: str
+    # A pattern for a path in the data directory that each member has, and an empty mount point has not.
+    evidence: str
     # The command without the setting `program`.
     usual_program: str
     arguments: list[str]
@@ -67,11 +67,11 @@ class Service:
 
     def write_scripts(self) -> None:
         lock, first, variables, log, pipe, data = (
-            shlex.quote(str(each)) for each in (LOCK, FIRST, VARIABLES, START_LOG, STATE / "pipe", DATA / self.folder))
+            shlex.quote(str(each)) for each in (LOCK, FIRST, VARIABLES, START_LOG, STATE / "pipe", DATA))
         server.write(RELOAD, f"exec {call_of('reload')}\n")
         server.write(RUN, f"""exec 9>>{lock}
 flock -w 1 9 || exit 0
-rm {first} 2>/dev/null || [ -d {data} ] || {{ echo 'the server has lost its data'; exit 0; }}
+rm {first} 2>/dev/null || ls -d {data}/{self.evidence} >/dev/null 2>&1 || {{ echo 'the server has lost its data'; exit 0; }}
 echo $$ >{lock}
 {call_of('configure')} || echo 'the server starts with its last settings'
 [ ! -e {variables} ] || . {variables}

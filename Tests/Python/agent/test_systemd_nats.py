@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Follows the guide for NATS on machines with systemd, whose first servers run with Debian's own unit. It needs root.
 
-  test_systemd_nats.py MUSTER      MUSTER is the built program
+  test_systemd_nats.py MUSTER [TEST]      MUSTER is the built program
 """
 import pathlib
 import re
@@ -10,6 +10,7 @@ import subprocess
 import sys
 import unittest
 
+import founder_units
 import stoppable
 import systemd_machines
 import test_etcd
@@ -73,8 +74,12 @@ class SystemdTests(unittest.TestCase):
             self.assertEqual(muster.ask("groups")["groups"][0]["voters"], ["n2", "n3", "n4"])
 
 
+class FounderTests(founder_units.FounderUnits, unittest.TestCase):
+    engine, unit = "nats", "nats-server"
+
+
 if __name__ == "__main__":
-    if len(sys.argv) != 2:
+    if len(sys.argv) < 2:
         sys.exit(__doc__)
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop()).resolve()
+    test_etcd.MUSTER = founder_units.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
     stoppable.main()

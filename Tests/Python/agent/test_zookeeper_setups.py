@@ -10,6 +10,7 @@ import ssl
 import sys
 import unittest
 
+import founder_units
 import stoppable
 import test_ordinary_stores
 from ordinary_stores import ZooKeeper
@@ -151,8 +152,30 @@ class SetupTests(Stops, unittest.TestCase):
         self.assertIn("groups or weights", self.permit(self.nodes["n1"], code=6))
 
 
+class FounderTests(founder_units.FounderUnits, unittest.TestCase):
+    engine = unit = "zookeeper"
+
+    def test_a_separate_transaction_log_is_guarded_too(self):
+        self.founder.run("""systemctl stop zookeeper
+            install -d -o zookeeper '/var/lib/the log' '/var/lib/the log/version-2'
+            find /var/lib/zookeeper/version-2 -name 'log.*' -exec mv {} '/var/lib/the log/version-2' ';'
+            echo 'dataLogDir=/var/lib/the log' >>/etc/zookeeper/conf/zoo.cfg
+            systemctl start zookeeper""")
+        wait_for("it has a log", lambda: any(self.founder.path("/var/lib/the log").glob("version-2/log.*")))
+        self.follow_advice(self.founder, "the log")
+        self.assert_starts_only_with("/var/lib/the log")
+
+        # The guard's advice for a lost log works.
+        self.founder.run("systemctl stop zookeeper; rm -r '/var/lib/the log/version-2'")
+        self.assertFalse(self.starts())
+        self.manager.run("muster configure --automation observe")
+        wait_for("the stop is reported", lambda: "its server is stopped" in self.manager.run("muster log", check=False).stdout, every=1)
+        self.manager.run("muster replace z1 --with z1 --timeout 5m")
+        self.assertEqual(self.founder.state("muster-server@var-lib-zookeeper"), "active")
+
+
 if __name__ == "__main__":
     if len(sys.argv) < 2:
         sys.exit(__doc__)
-    test_ordinary_stores.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
+    test_ordinary_stores.MUSTER = founder_units.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
     stoppable.main()

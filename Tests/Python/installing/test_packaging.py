@@ -126,7 +126,8 @@ class InstallTests(unittest.TestCase):
                 *(f"usr/share/muster/hooks/zookeeper/{name}.py" for name in ("config", "ensemble", "founder", "links", "overlap", "snapshots")),
                 *(f"usr/share/muster/hooks/nats/{name}.py" for name in (
                     "assignments", "barrier", "config", "leftovers", "listing", "memory", "metalog", "s2", "stalls", "streams", "survey", "syntax")),
-                *(f"usr/share/muster/hooks/{engine}/{name}" for engine in ("nats", "zookeeper") for name in ("default", "checkStart", "checkStop", "client.py", "server.py", "service.py")),
+                *(f"usr/share/muster/hooks/{engine}/{name}" for engine in ("nats", "zookeeper") for name in (
+                    "default", "checkStart", "checkStop", "guardUnit", "mayStart", "client.py", "server.py", "service.py", "units.py")),
                 *(f"usr/share/muster/{path.relative_to(ROOT / 'packaging')}" for engine in ("etcd", "rabbitmq")
                   for path in (ROOT / "packaging/hooks" / engine).rglob("*") if path.is_file()),
                 *(f"usr/lib/systemd/system/{unit}" for unit in UNITS)})
@@ -136,7 +137,7 @@ class InstallTests(unittest.TestCase):
             self.assertGreater(len(commands), 40)
             for command in commands:
                 self.assertIn(f"usr/share/man/man1/muster-{command.replace(' ', '-')}.1", pages)
-            hooks = ("default", "checkStart", "checkStop", "mayStart", "prepareNode", "startMember", "stopMember")
+            hooks = ("default", "checkStart", "checkStop", "guardUnit", "mayStart", "prepareNode", "startMember", "stopMember")
             for path in folder.root.rglob("*"):
                 if path.is_file():
                     is_program = str(path.relative_to(folder.root)).startswith(("usr/bin/", "usr/libexec/")) or path.name in hooks

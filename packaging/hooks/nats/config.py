@@ -21,7 +21,7 @@ import syntax
 from server import DATA, MEMBERS, OWN, SETTINGS, STATE, Refusal
 
 FILE = STATE / "nats.conf"
-SERVICE = service.Service("jetstream", "nats-server", ["-c", str(FILE)], r"(?:\[ERR\]|\[FTL\]|^nats-server:) (.*)")
+SERVICE = service.Service("jetstream/*/_js_", "nats-server", ["-c", str(FILE)], r"(?:\[ERR\]|\[FTL\]|^nats-server:) (.*)")
 # The lines that the hooks put before a copy.
 HEADER = re.compile(r"MUSTER_ROUTE: .*\nMUSTER_ROUTES: .*\nMUSTER_DATA: .*\nserver_name: .*\nlisten: .*\n")
 

@@ -1,7 +1,6 @@
 """Connections to ZooKeeper, with TLS and login."""
 import contextlib
 import logging
-import pathlib
 import re
 import socket
 from collections.abc import Iterator
@@ -73,10 +72,3 @@ def session(address: str) -> Iterator[Any]:
         yield client
     finally:
         client.stop()
-
-
-def listener(address: str) -> int | None:
-    """The inode of the socket that listens at the port on this machine. A restart changes it; ZooKeeper itself tells none."""
-    rows = [line.split() for table in pathlib.Path("/proc/net").glob("tcp*") for line in table.read_text().splitlines()]
-    inodes = {int(row[9]) for row in rows if row[3] == "0A" and row[1].endswith(f":{split(address)[1]:04X}")}
-    return inodes.pop() if len(inodes) == 1 else None

@@ -14,7 +14,8 @@ FILE = STATE / "zoo.cfg"
 # Debian's zookeeper.jar does not name all parts of Netty that TLS needs.
 JARS = ":".join(f"/usr/share/java/{name}.jar" for name in ("zookeeper", "slf4j-simple", "netty-codec", "netty-resolver"))
 PROGRAM = f"java -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -cp {JARS} org.apache.zookeeper.server.quorum.QuorumPeerMain"
-SERVICE = service.Service("version-2", PROGRAM, [str(FILE)], r"^(?:Caused by: |Error: )?(?:[a-z]+\.)+(\w*(?:Exception|Error)\b.*)")
+SERVICE = service.Service("version-2/currentEpoch", PROGRAM, [str(FILE)],
+                          r"^(?:Caused by: |Error: )?(?:[a-z]+\.)+(\w*(?:Exception|Error)\b.*)")
 OWN_KEYS = r"^\s*(server\.|dynamicConfigFile|(secure)?clientPort|data(Log)?Dir)"
 
 # By default, an empty server says that it has the history up to entry 0. A leader that has itself joined a short time ago may then send only

@@ -24,6 +24,8 @@ class Founder:
     file: pathlib.Path
     # The start of its process, in seconds since the boot; None if the hooks cannot see the process.
     start: float | None
+    # Where the relative paths in the file begin.
+    working_folder: pathlib.Path = pathlib.Path("/")
 
     def is_edited(self) -> bool:
         """Whether the file has changed since the server has read it. ZooKeeper's own rewrite does not count."""
@@ -37,6 +39,15 @@ class Founder:
         return changed > boot + self.start + SECONDS_BEFORE_READING
 
 
+def folders() -> list[pathlib.Path]:
+    """Its dataDir, and its dataLogDir if that is another folder."""
+    found = find()
+    logs = pathlib.Path(settings_in(found.file).get("dataLogDir", DATA)) if found else DATA
+    if found and not logs.is_absolute():
+        logs = (found.working_folder / logs).resolve()
+    return [DATA] if logs.resolve() == DATA.resolve() else [DATA, logs]
+
+
 def find() -> Founder | None:
     """The server that runs on the agent's data directory. Without its process, the setting `founder-config` names the file."""
     for process in pathlib.Path("/proc").glob("[0-9]*"):
@@ -47,6 +58,6 @@ def find() -> Founder | None:
             file = (process / "cwd" / argument).resolve()
             if DATA.samefile(process / "cwd" / settings_in(file)["dataDir"]):
                 ticks = int((process / "stat").read_text().rpartition(")")[2].split()[19])
-                return Founder(file, ticks / os.sysconf("SC_CLK_TCK"))
+                return Founder(file, ticks / os.sysconf("SC_CLK_TCK"), process / "cwd")
     named = SETTINGS.get("founder-config", "")
     return Founder(pathlib.Path(named), None) if os.path.isfile(named) and os.access(named, os.R_OK) else None

@@ -10,8 +10,9 @@ from kazoo.exceptions import KazooException
 from kazoo.handlers.threading import KazooTimeoutError
 from machines import DATA, Machine
 from ordinary_stores import class_path
+from step import ROOT
 
-from .base import HURRY, PASSWORD, Engine, Group, Unavailable, block_of_guide
+from .base import FOUNDED, HURRY, PASSWORD, Engine, Group, Unavailable, block_of_guide
 
 OF_FOUNDERS = "reconfigEnabled=true\nstandaloneEnabled=false\nforceSnapshotSync=true\n"
 
@@ -24,6 +25,12 @@ class ZooKeeper(Engine):
         digest = base64.b64encode(hashlib.sha1(f"super:{PASSWORD}".encode()).digest()).decode()
         self.common = block_of_guide("zookeeper", "conf").replace("DIGEST", digest) + "preAllocSize=1024\n"
         self.observers = self.founders[3:] if self.founders[3:] and self.chooses("observers") else []
+
+    def install_founder(self, machine: Machine, command: str) -> None:
+        """After its first start, the unit has the condition that guardUnit gives it in the guide."""
+        (machine.disk.folder / FOUNDED).touch()
+        machine.write("/etc/zookeeper/mayStart", (ROOT / "packaging/hooks/zookeeper/mayStart").read_text())
+        machine.install_unit("founder", f"rm {DATA}/{FOUNDED} 2>/dev/null || sh /etc/zookeeper/mayStart {DATA} || exit 0\nexec {command}")
 
     def install(self, machine: Machine) -> str:
         server = f"java -Xmx192m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp {class_path()} org.apache.zookeeper.server.quorum.QuorumPeerMain"
