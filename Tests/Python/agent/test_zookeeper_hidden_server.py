@@ -6,6 +6,7 @@ import pathlib
 import sys
 import tempfile
 import unittest
+from unittest import mock
 
 HOOKS = pathlib.Path(__file__).resolve().parents[3] / "packaging/hooks/zookeeper"
 
@@ -43,6 +44,23 @@ class HiddenServerTests(unittest.TestCase):
     def test_a_missing_file_is_named(self):
         self.file.unlink()
         self.assertIn(str(self.file), self.snapshots.missing_edit())
+
+    def test_each_advice_names_the_risk_with_init_limit_and_is_not_cut(self):
+        self.enterContext(mock.patch.multiple(self.snapshots, session=mock.MagicMock(), Ensemble=mock.Mock(), are_needed=lambda _: True))
+        self.snapshots.session().__enter__().exists.return_value = False
+        voters = {str(number): f"10.100.100.{number}:2888:3888:participant;10.100.100.{number}:2181" for number in range(1, 8)}
+        self.file.write_text("")
+        advice = []
+        for named in (str(self.file), ""):
+            with mock.patch.dict(self.server.SETTINGS, {"founder-config": named}):
+                advice.append(self.snapshots.review("1", 7))
+                for restarting in ("1", None):
+                    with self.assertRaises(self.server.Refusal) as refusal:
+                        self.snapshots.require(voters, restarting)
+                    advice.append(str(refusal.exception))
+        for text in advice:
+            self.assertIn("initLimit", text)
+            self.assertLess(len(text.encode()), 500, text)
 
 
 if __name__ == "__main__":

@@ -25,6 +25,9 @@ SETTING = "forceSnapshotSync"
 LINE = f"{SETTING}=true"
 FIRST_SAFE_RELEASE = (3, 9, 4)
 DANGER = "ZooKeeper before 3.9.4 can lose acknowledged writes when a server catches up"
+# Each advice to use the setting has it. The agent cuts an advice at 500 bytes.
+CAUTION = ("the remedy sends all data to each server after an election, and no leader is found if that takes longer than "
+           "initLimit times tickTime, so with much data also raise initLimit on all servers")
 MARKS = "/muster/snapshots/"
 # `start` identifies a run of the server, and `isForced` says whether it has the setting. `isNeeded` is from the review at the time `at`.
 NOTE = STATE / "snapshots.json"
@@ -95,7 +98,7 @@ def review(number: str, listener: int | None) -> str | None:
         return None
     edit = missing_edit()
     step = f"{edit}, and then restart the server with a permit" if edit else f"restart the server with a permit, so that it runs with {LINE}"
-    return f"{DANGER}; {step}"
+    return f"{DANGER}; {CAUTION}; {step}"
 
 
 def set_mark(client: Any, number: str, is_forced: bool) -> None:
@@ -121,9 +124,9 @@ def require(working: dict[str, str], restarting: str | None = None) -> None:
     if not are_needed(working.values()):
         return
     if restarting and (edit := missing_edit()):
-        raise Refusal(f"{DANGER}; {edit}, and ask again")
+        raise Refusal(f"{DANGER}; {CAUTION}; {edit}, and ask again")
     with session(OWN) as client:
         unmarked = [number for number in working if not client.exists(MARKS + number)]
     if unmarked and restarting not in unmarked:
         addresses = ", ".join(address_in(working[number]) for number in unmarked)
-        raise Refusal(f"{DANGER}; first restart these servers with {LINE}, while their agents run: {addresses}")
+        raise Refusal(f"{DANGER}; {CAUTION}; restart these servers with {LINE}, while their agents run: {addresses}")
