@@ -2,6 +2,7 @@
 
 A service manager starts it without the agent, so two scripts in MUSTER_STATE have all that is needed. `run` calls the hooks with the
 action `configure`, which applies the operator's present settings, and then becomes the server. `reload` calls them with `reload`.
+Without a service manager, a third script, `watch`, calls `run` and waits for its end. It tells a crash from a stop.
 """
 import collections
 import contextlib
@@ -21,6 +22,9 @@ import server
 from server import DATA, SETTINGS, STATE
 
 RUN, RELOAD, LOCK = STATE / "run", STATE / "reload", STATE / "lock"
+WATCH = STATE / "watch"
+# `watch` holds a lock on it, and deletes it after an orderly stop. So it remains after a crash, also if `watch` is killed too.
+WATCHED = STATE / "watched"
 # It allows one start without the engine's data. At a later one, a member would have forgotten its votes.
 FIRST = STATE / "first"
 # Lines of the shell that set the environment of the server.
@@ -42,6 +46,10 @@ class Service:
     arguments: list[str]
     # Finds the errors in the server's output. Its first group is the text for people.
     errors: str
+    # The exit codes after SIGINT or SIGTERM.
+    stop_codes: tuple[int, ...] = (0, 130, 143)
+    # Finds a failed start in the server's output, if that has one of the same codes.
+    failed_start: str | None = None
 
     @property
     def program(self) -> list[str]:
@@ -55,8 +63,7 @@ class Service:
         with scripts_locked():
             self.write_scripts()
         if not ask_manager("start"):
-            with open(STATE / "output", "a") as output:
-                subprocess.Popen(["sh", RUN], stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True)
+            launch()
 
     def update_scripts(self) -> None:
         """Lets the next start use the present members and settings, also if an earlier release of the hooks has written `run`."""
@@ -64,6 +71,8 @@ class Service:
         with contextlib.suppress(OSError), scripts_locked():
             if RUN.exists() and server.OTHERS:
                 self.write_scripts()
+            elif RUN.exists() and needs_watcher():
+                self.write_watcher()
 
     def write_scripts(self) -> None:
         lock, first, variables, log, pipe, data = (
@@ -81,6 +90,17 @@ if rm -f {pipe} {log} && mkfifo -m 600 {pipe}; then
     rm {pipe}
 fi
 exec {shlex.join([*self.program, *self.arguments])}
+""")
+        if needs_watcher():
+            self.write_watcher()
+
+    def write_watcher(self) -> None:
+        watched, output, run = (shlex.quote(str(each)) for each in (WATCHED, STATE / "output", RUN))
+        server.write(WATCH, f"""exec 8>>{watched} </dev/null >>{output} 2>&1
+flock -w 1 8 || exit 0
+trap : HUP INT TERM
+sh {run} 8>&-
+case $? in {'|'.join(map(str, self.stop_codes))}) rm {watched} ;; esac
 """)
 
     def why_outside(self, more_output: str = "") -> str | None:
@@ -100,6 +120,21 @@ exec {shlex.join([*self.program, *self.arguments])}
         kinds = [re.sub(r"\d+", "", each) for each in errors]
         kind = collections.Counter(kinds).most_common(1)[0][0]
         return f"the server cannot join: {errors[kinds.index(kind)]}"
+
+
+def needs_watcher() -> bool:
+    """A check kills servers, and expects them to stay down."""
+    return "start" not in SETTINGS and not server.IS_CHECK
+
+
+def launch() -> None:
+    script = WATCH if needs_watcher() else RUN
+    with open(STATE / "output", "a") as output:
+        subprocess.Popen(["sh", script], stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True)
+
+
+def is_watched() -> bool:
+    return is_locked(WATCHED)
 
 
 def search_path() -> str:
@@ -148,12 +183,18 @@ def scripts_locked() -> Iterator[None]:
 
 def process() -> int | None:
     """The server that `run` has begun. It holds a lock, so its number cannot be that of another process."""
-    with contextlib.suppress(FileNotFoundError), open(LOCK) as lock:
+    if not is_locked(LOCK):
+        return None
+    return int(server.read(LOCK) or 0) or None
+
+
+def is_locked(path: pathlib.Path) -> bool:
+    with contextlib.suppress(FileNotFoundError), open(path) as lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_SH | fcntl.LOCK_NB)
         except BlockingIOError:
-            return int(lock.read() or 0) or None
-    return None
+            return True
+    return False
 
 
 def ask_manager(setting: str) -> bool:
@@ -169,7 +210,7 @@ def stop(is_listening: Callable[[], object]) -> None:
         RUN.unlink()
     if not ask_manager("stop") and (number := process()):
         os.kill(number, signal.SIGTERM)
-    server.wait(lambda: not process() and not is_listening(), "the server still runs; the setting `stop` has to end it")
+    server.wait(lambda: not (process() or is_watched() or is_listening()), "the server still runs; the setting `stop` has to end it")
 
 
 def set_aside(*names: str) -> None:

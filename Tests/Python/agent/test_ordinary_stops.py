@@ -4,7 +4,9 @@
   test_ordinary_stops.py MUSTER [TEST]      MUSTER is the built program
 """
 import json
+import os
 import pathlib
+import re
 import signal
 import sys
 import unittest
@@ -12,7 +14,7 @@ import unittest
 import stoppable
 import test_ordinary_stores
 from ordinary_stores import Nats, ZooKeeper
-from patience import wait_for
+from patience import PATIENCE, wait_for
 from test_ordinary_stores import Servers, eventually
 
 
@@ -37,6 +39,81 @@ class Stops(Servers):
 
     def wait_for_release(self):
         wait_for("the permit ends", lambda: not any(each.get("heldUntil") for each in json.loads(self.muster("nodes", "-o", "json"))["nodes"]), every=1)
+
+
+class Restarts(Stops):
+    """Of a server that the hooks have started without a service manager."""
+
+    def join(self):
+        self.begin()
+        self.joined = self.spare("n4")
+        self.state = self.joined.data / "muster-state"
+        self.muster("add", "n4", "--timeout", "5m")
+        self.settle("it has joined")
+
+    def process(self):
+        return int((self.state / "lock").read_text() or 0)
+
+    def pretend_reboot(self):
+        (self.state / "boot.json").write_text(json.dumps({"kernel": "earlier"}))
+
+    def assert_returns_after(self, event):
+        before = self.process()
+        event()
+        wait_for("the server starts again", lambda: self.process() not in (0, before))
+        eventually("it serves", lambda: self.engine.size(self.joined))
+        self.settle("it is back")
+
+    def assert_stays_down(self, members):
+        """Observes the node when the pause between two starts is over. Muster takes these nodes for the members."""
+        os.utime(self.state / "lock", (0, 0))
+        done = self.run_hook(self.joined, MUSTER_MEMBERS=json.dumps({node.name: node.address for node in members}))
+        self.assertEqual((done.returncode, (self.state / "lock").stat().st_mtime), (0, 0), done.stderr)
+
+    def test_a_server_returns_after_a_crash_or_a_reboot_but_not_after_a_stop(self):
+        self.join()
+        self.assert_returns_after(lambda: os.kill(self.process(), signal.SIGKILL))
+
+        def follow_advice():
+            self.start("by-hand", re.search("`(setsid .*?)`", advice)[1].split(), MUSTER_DATA=str(self.joined.data))
+
+        for event in (self.pretend_reboot, follow_advice):
+            os.kill(self.process(), signal.SIGTERM)
+            advice = self.wait_for_status("n4", "the hooks leave it alone")
+            self.assert_stays_down(self.nodes.values())
+            self.assert_returns_after(event)
+
+        # Two of four have no leader that could confirm the membership.
+        self.founders[0].kill_server()
+        self.joined.kill()
+        self.agent(self.joined)
+        eventually("the majority is back", lambda: self.engine.size(self.joined))
+        self.start_founder(self.founders[0])
+        self.settle("all are back")
+        self.assert_nothing_is_lost()
+
+    def test_an_empty_or_removed_server_does_not_return(self):
+        self.join()
+        everybody = list(self.nodes.values())
+        self.nodes.pop("n4").kill()
+        self.assert_stays_down(self.founders)
+
+        # The first observation after an upgrade knows no members. The next start still needs their addresses.
+        (self.state / "watch").unlink()
+        self.assert_stays_down([])
+        self.assertIn(self.founders[0].address, (self.state / "run").read_text())
+
+        folder = self.joined.data / ("jetstream" if self.kind is Nats else "version-2")
+        unmounted = folder.rename(self.joined.home / "unmounted")
+        folder.mkdir()
+        self.assert_stays_down(everybody)
+        self.assertEqual(self.start("by-unit", ["sh", self.state / "run"]).wait(PATIENCE), 0)
+        self.assertEqual(list(folder.iterdir()), [])
+        unmounted.rename(folder)
+
+        self.muster("wait", "--for", "node/n4=down", "--timeout", "5m")
+        self.muster("remove", "n4", "--timeout", "5m")
+        self.assert_stays_down(everybody)
 
 
 class Permits(Stops):
@@ -75,7 +152,7 @@ class Permits(Stops):
         return json.loads(wait_for("the hook answers", lambda: self.ask_hook(node).stdout, every=1))["harms"]
 
 
-class ZooKeeperTests(Permits, unittest.TestCase):
+class ZooKeeperTests(Permits, Restarts, unittest.TestCase):
     kind, group_of_engine = ZooKeeper, "ensemble"
 
 
@@ -93,7 +170,7 @@ class NatsStops(Stops):
         return self.ask(lambda client: self.engine.ask(client, subject, body))
 
 
-class NatsTests(NatsStops, Permits, unittest.TestCase):
+class NatsTests(NatsStops, Permits, Restarts, unittest.TestCase):
     def test_a_single_copy_pauses_on_disk_and_is_lost_in_memory(self):
         self.begin()
         holder = self.create("cache", storage="memory")

@@ -127,7 +127,7 @@ class InstallTests(unittest.TestCase):
                 *(f"usr/share/muster/hooks/nats/{name}.py" for name in (
                     "assignments", "barrier", "config", "leftovers", "listing", "memory", "metalog", "s2", "stalls", "streams", "survey", "syntax")),
                 *(f"usr/share/muster/hooks/{engine}/{name}" for engine in ("nats", "zookeeper") for name in (
-                    "default", "checkStart", "checkStop", "guardUnit", "mayStart", "client.py", "server.py", "service.py", "units.py")),
+                    "default", "checkStart", "checkStop", "guardUnit", "mayStart", "client.py", "restart.py", "server.py", "service.py", "units.py")),
                 *(f"usr/share/muster/{path.relative_to(ROOT / 'packaging')}" for engine in ("etcd", "rabbitmq")
                   for path in (ROOT / "packaging/hooks" / engine).rglob("*") if path.is_file()),
                 *(f"usr/lib/systemd/system/{unit}" for unit in UNITS)})

@@ -21,7 +21,9 @@ import syntax
 from server import DATA, MEMBERS, OWN, SETTINGS, STATE, Refusal
 
 FILE = STATE / "nats.conf"
-SERVICE = service.Service("jetstream/*/_js_", "nats-server", ["-c", str(FILE)], r"(?:\[ERR\]|\[FTL\]|^nats-server:) (.*)")
+# NATS 2.9 ends with code 1 both after SIGTERM and when it cannot start.
+SERVICE = service.Service("jetstream/*/_js_", "nats-server", ["-c", str(FILE)], r"(?:\[ERR\]|\[FTL\]|^nats-server:) (.*)",
+                          stop_codes=(0, 1, 130, 143), failed_start=r"\[FTL\]|^nats-server:")
 # The lines that the hooks put before a copy.
 HEADER = re.compile(r"MUSTER_ROUTE: .*\nMUSTER_ROUTES: .*\nMUSTER_DATA: .*\nserver_name: .*\nlisten: .*\n")
 
