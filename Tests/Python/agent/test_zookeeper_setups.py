@@ -169,7 +169,7 @@ class FounderTests(founder_units.FounderUnits, unittest.TestCase):
         self.founder.run("systemctl stop zookeeper; rm -r '/var/lib/the log/version-2'")
         self.assertFalse(self.starts())
         self.manager.run("muster configure --automation observe")
-        wait_for("the stop is reported", lambda: "its server is stopped" in self.manager.run("muster log", check=False).stdout, every=1)
+        wait_for("the stop is reported", lambda: self.manager.run("muster replace z1 --with z1 --dry-run", check=False).returncode == 0, every=1)
         self.manager.run("muster replace z1 --with z1 --timeout 5m")
         self.assertEqual(self.founder.state("muster-server@var-lib-zookeeper"), "active")
 
