@@ -55,6 +55,11 @@ HALF_DECLARE_QUORUM = """begin
         rabbit_quorum_queue),
     {{created, Queue}} = rabbit_amqqueue:internal_declare(amqqueue:set_type_state(New, #{{nodes => Brokers}}), false),
     length([erpc:call(Each, rabbit_quorum_queue, recover, [<<"/">>, [Queue]]) || Each <- lists:sublist(Brokers, {started})]) end"""
+# 1 if the record of the queue `lone` lists the broker, otherwise 0.
+IS_LONE_ON = """begin
+    {{ok, Queue}} = rabbit_amqqueue:lookup({{resource, <<"/">>, queue, <<"lone">>}}),
+    #{{nodes := Nodes}} = amqqueue:get_type_state(Queue),
+    length([1 || '{broker}' <- if is_map(Nodes) -> maps:keys(Nodes); true -> Nodes end]) end"""
 COORDINATOR = "{rabbit_stream_coordinator, node()}"
 
 
@@ -136,6 +141,26 @@ class CopyTests(unittest.TestCase):
         until("the queue has its members", self.is_whole)
         self.assertEqual(self.victim.messages("orders"), ["old"])
 
+    def test_a_broker_with_the_remains_of_an_interrupted_first_start_returns_by_the_advice(self):
+        until("the queue has a message", lambda: self.first.publish("orders", "old"))
+        self.powers_off()
+        self.victim.lose_disk()
+        # The stream coordinator starts a replica as soon as Erlang runs, before RabbitMQ has written anything.
+        replica = self.victim.data / self.victim.name / "stream" / "__events_1000000000"
+        replica.mkdir(parents=True)
+        (replica / "00000000000000000000.segment").touch()
+        self.assertFalse(may_start(self.victim.environment()))
+        self.muster.run("configure", "--automation", "observe")
+        self.muster.beside(self.victim)
+        folder = until("status has the advice", lambda: re.search(r"keep the broker stopped, and move the folder (\S+)", self.status()))[1]
+        before = self.muster.ask("node", self.victim.name)
+        pathlib.Path(folder).rename(self.victim.folder / "old")
+        until("the empty disk is announced", lambda: any(self.muster.ask("node", self.victim.name)[each] != before[each] for each in ("store", "start")))
+        self.muster.run("configure", "--automation", "act")
+        self.muster.starts(self.victim)
+        until("the broker has its replica again", self.is_whole)
+        self.assertEqual(self.victim.messages("orders"), ["old"])
+
     def test_a_volume_that_misses_a_boot_loses_nothing_also_if_the_broker_starts_by_itself(self):
         queues = {name: SINGLES[name] for name in ("legacy", "single")}
         self.declares(queues)
@@ -196,6 +221,45 @@ class CopyTests(unittest.TestCase):
         for name, arguments in queues.items():
             self.assertLessEqual(arguments.items(), self.first.ask(f"queues/%2F/{name}?disable_stats=true")["arguments"].items())
         until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
+
+    def test_a_named_queue_is_not_given_up_while_a_stopped_broker_has_its_messages(self):
+        self.muster.run("configure", "--join", "observe")
+        # With five brokers, a majority runs without two of them.
+        founders = list(self.cluster.brokers)
+        stopped, fifth = self.cluster.new_broker(), self.cluster.new_broker()
+        for broker in (stopped, fifth):
+            broker.start(founders)
+            broker.until_started()
+        self.muster.beside(stopped)
+        self.muster.run("wait", "--for", f"node/{stopped.name}=up")
+        # The manager must not know the queue, so that the agent alone has to protect it.
+        self.muster.agents[self.victim.name].send_signal(signal.SIGSTOP)
+        self.declares({"lone": SINGLES["lone"]})
+        self.victim.control("add_member", "lone", stopped.name, tool="rabbitmq-queues")
+        until("both brokers have a message", lambda: self.publishes("lone", "shared"))
+        stopped.kill()
+        self.powers_off()
+        self.victim.lose_disk()
+        self.muster.beside(self.victim)
+        self.assert_waits("the quorum queue lone")
+        self.gives_up("lone")
+        self.assert_waits(f"the stopped broker {stopped.name} may have its messages")
+        self.muster.ends(stopped)
+        until("the queue is given up", lambda: self.first.evaluate(IS_LONE_ON.format(broker=stopped.name)) == 0)
+
+    def test_a_removed_broker_without_hooks_gets_no_permit_while_the_others_need_it(self):
+        second = self.cluster.brokers[1]
+        self.muster.run("configure", "--replicas", "2", "--voters-min", "2")
+        self.muster.ends(self.victim)
+        self.muster.beside(self.victim, hooks=False)
+        self.muster.run("remove", self.victim.name, "--timeout", "5m")
+        second.kill()
+        refusal = self.muster.run("hold", self.victim.name, "--until-back", check=False)
+        self.assertEqual(refusal.returncode, REFUSED)
+        second.start()
+        self.muster.run("hold", self.victim.name, "--until-back", "--wait")
+        self.victim.kill()
+        until("RabbitMQ's cluster is without the broker", lambda: self.victim.name not in self.first.peers())
 
     def test_no_broker_may_stop_while_a_half_declared_stream_would_prevent_its_start(self):
         if self.first.evaluate("length([1 || (catch amqqueue:qnode(none)) =:= undefined])"):

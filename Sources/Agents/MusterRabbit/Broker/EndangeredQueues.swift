@@ -13,8 +13,11 @@ struct EndangeredQueues: Sendable {
     private struct Queue {
         var kind: GroupKind
         var name: QueueName
+        /// The brokers of its members; a classic queue may have none.
+        var brokers: [NodeID]
+
         /// Whether it has members on other brokers, of which too few work.
-        var isReplicated: Bool
+        var isReplicated: Bool { brokers.count > 1 }
 
         /// An empty replica of a stream catches up, but a quorum queue has to drop its other members.
         var harm: Harm {
@@ -32,7 +35,7 @@ struct EndangeredQueues: Sendable {
             queues.append(
                 Queue(
                     kind: try GroupKind(fields[0]), name: try QueueName(fields[1], fields[2]),
-                    isReplicated: try fields[3].bool()))
+                    brokers: try fields[3].nodes()))
         }
     }
 
@@ -56,6 +59,25 @@ struct EndangeredQueues: Sendable {
     /// What a request has not accepted; empty if it gives all of them up.
     func harms(beyond risks: AcceptedRisks) -> [Harm] {
         queues.map(\.harm).filter { !risks.covers($0) }.merged
+    }
+
+    /// Why no queue is given up yet; nil if none has a member on one of these brokers.
+    ///
+    /// A request gives up what is on one disk. A queue that continued now would also drop the messages that a
+    /// stopped broker still has.
+    func problemOfCopies(onStopped stopped: [NodeID]) -> NodeProblem? {
+        for queue in queues {
+            guard let broker = queue.brokers.first(where: stopped.contains) else { continue }
+            var problem = NodeProblem(
+                .other,
+                "the \(queue.kind.words) \(queue.name.group) is not given up, because the stopped broker \(broker) may have its messages",
+                advice:
+                    "start \(broker); if it can never start again, stop its agent to give up its copy too"
+            )
+            problem.awaited = [broker]
+            return problem
+        }
+        return nil
     }
 
     /// Why a broker does not start on a new disk; nil if the request gives all copies up.

@@ -48,6 +48,13 @@ package struct RabbitDisk: Sendable {
     /// Whether the broker has run on this disk.
     var hasBrokerData: Bool { Self.isUsed(brokerFolder, by: node) }
 
+    /// Whether the broker's folder has some of its data, but not what the hook `mayStart` demands. Neither a
+    /// person nor Muster can start the broker then. An interrupted first start or join leaves such remains.
+    var hasOnlyRemains: Bool {
+        !hasBrokerData && Self.name(of: brokerFolder) == node.text
+            && Self.dataNames.contains { LocalFile.exists("\(brokerFolder)/\($0)") }
+    }
+
     /// The brokers of the cluster as Mnesia has last noted them; nil if the disk has no such list.
     var notedBrokers: Set<String>? {
         // The list only makes an advice more exact.

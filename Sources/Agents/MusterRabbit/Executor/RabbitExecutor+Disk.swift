@@ -57,7 +57,9 @@ extension RabbitExecutor {
 
     /// Notices that the folder of a stopped broker was emptied, while the agent's files stayed.
     func checkData() async throws(ExecutorProblem) {
-        guard folder.mark.hasData, await holdsNoData else { return }
+        let mark = folder.mark
+        guard await holdsNoData else { return startWithFiles.withLock { $0 = mark.identity } }
+        guard mark.hasData || startWithFiles.withLock({ $0 == mark.identity }) else { return }
         throw .replaced("the folder of the broker does not contain its data any more")
     }
 

@@ -105,7 +105,8 @@ extension RabbitExecutor {
         }
         return .succeeded(
             detail: isRunning
-                ? "the broker has no queue and continues to run" : "the broker does not run")
+                ? "the broker has no queue and continues to run; get a permit before you stop it"
+                : "the broker does not run")
     }
 
     /// Starts the broker again if a queue needs it. RabbitMQ gives it members of new queues until it has

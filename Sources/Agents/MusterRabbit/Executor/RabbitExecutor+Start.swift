@@ -88,7 +88,10 @@ extension RabbitExecutor {
         guard isNew || willJoin else { return }
         var copies = try await client(of: other.node).lastCopies(on: own, returns: true)
         if sight != nil, !willJoin { copies = copies.ofQuorumQueues }
-        let problem = copies.problemOfEarlierDisk(accepting: risks, in: folder.mark.cluster)
+        let stopped = try await stoppedBrokersWithTheirDisks(seenBy: other)
+        let problem =
+            copies.problemOfEarlierDisk(accepting: risks, in: folder.mark.cluster)
+            ?? copies.problemOfCopies(onStopped: stopped)
         refusedStart.withLock { $0 = problem.map { (store, $0) } }
         if let problem { throw .failed(problem.sentence) }
         if willJoin { try await client(of: other.node).checkAdmission(of: own) }
@@ -98,6 +101,18 @@ extension RabbitExecutor {
         try await replaceDisk(at: other.node, isRunning: sight != nil)
         // A broker may have stopped meanwhile.
         if willJoin { try await checkStoppedBrokers(at: other) }
+    }
+
+    /// The other brokers that do not run, although their agents run on the disks of their members.
+    private func stoppedBrokersWithTheirDisks(seenBy other: (node: NodeID, sight: BrokerSight))
+        async throws(ErlangProblem) -> [NodeID]
+    {
+        let roster = try await members()
+        let excluded =
+            [options.node, other.node] + other.sight.connected
+            + brokersOnNewDisks(other.sight, roster)
+        return roster.values.filter { $0.liveness == .up && $0.membership != .removed }
+            .map(\.node).filter { !excluded.contains($0) }
     }
 
     /// Fails if the join would keep a stopped broker from ever starting again.

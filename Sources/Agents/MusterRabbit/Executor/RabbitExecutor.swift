@@ -23,6 +23,9 @@ package final class RabbitExecutor: Executor {
     let sizes = Mutex(Sizes())
     /// The start of the broker on this machine, for all commands that wait for it.
     let starting = Mutex<Task<CommandOutcome, Never>?>(nil)
+    /// The last start of the agent that has seen files of the stopped broker. The manager may know that start
+    /// as not blank, even if the broker has never run.
+    let startWithFiles = Mutex<NodeIdentity?>(nil)
     /// Why the last start on this store was refused; nil if the earlier disk had no last copy.
     let refusedStart = Mutex<(store: StoreID, problem: NodeProblem)?>(nil)
     let dismissal = Mutex<FailedDismissal?>(nil)
@@ -238,7 +241,7 @@ package final class RabbitExecutor: Executor {
     private func problemOfExclusion(among roster: SortedMap<NodeID, MemberRecord>) -> NodeProblem? {
         let own = options.node
         guard let record = roster[own], record.membership != .removed,
-            starting.withLock({ $0 == nil })
+            starting.withLock({ $0 == nil }), !options.disk.hasOnlyRemains
         else { return nil }
         let isExcluded = exclusion.lastAnswer { [self] in
             // Without an answer, the general advice stands.
@@ -283,14 +286,16 @@ package final class RabbitExecutor: Executor {
         let isStarting = failure == .unfinishedStart
         // Without the log, the general advice is still right.
         let others = isStarting ? try? await roster() : nil
-        let problem = UnseenBroker(
+        let broker = UnseenBroker(
             options: options, isKnown: folder.mark.engine != nil, cookies: cookies,
             roster: others ?? SortedMap(),
             start: startWatch.note(isStarting: isStarting, at: Self.now)
-        ).problem(failure)
+        )
+        var problem = broker.problem(failure)
         switch failure {
         case .absent:
             try await checkData()
+            if options.disk.hasOnlyRemains, await !holdsNoData { problem = broker.problemOfRemains }
             // The stop has happened, so only what is certain still stands in the way of a permit.
             if await isBlank || !splitMemory.hasUnsharedQueues { splitMemory.remember(nil) }
             return try await lastKnown(splitWatch.guarding(problem))

@@ -61,6 +61,14 @@ struct UnseenBroker {
             + "classic one, Muster reports that and waits for you"
     }
 
+    /// For a stopped broker whose folder has only remains of its data.
+    var problemOfRemains: NodeProblem {
+        NodeProblem(
+            .serverDown,
+            "\(Self.absence), and its data is incomplete, as after an interrupted first start",
+            advice: renewal)
+    }
+
     private func problemOfAbsence(_ why: String) -> NodeProblem {
         let text = "\(Self.absence): \(why)"
         guard isKnown else {

@@ -234,7 +234,7 @@ class RabbitMQ(Engine):
             return True
         for machine in self.machines:
             folder = f"{DATA}/{self.node(machine)}"
-            is_certain = f"; keep the broker stopped, and move the folder {folder} " in advice
+            is_certain = re.search(f"[;:] keep the broker stopped, and move the folder {folder} ", advice)
             if is_certain or f"move the folder {folder} " in advice and b"inconsistent_cluster" in self.log(machine)[-20_000:]:
                 machine.shell(f"systemctl stop {self.units}; mv {folder} $(mktemp -d)")
                 return True

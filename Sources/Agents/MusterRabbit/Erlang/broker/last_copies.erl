@@ -2,7 +2,7 @@
 %%% when a person gives that disk up. `EndangeredQueues` reads them.
 
 last_copies({Text, Returns}) ->
-  [{Kind, VHost, Name, length(recorded(Q)) > 1}
+  [{Kind, VHost, Name, [atom_to_binary(Each, utf8) || Each <- recorded(Q)]}
     || {Kind, Q} <- last_copies(binary_to_atom(Text, utf8), Returns), {VHost, Name} <- [name(Q)]].
 
 %% A broker that does not return has already left its quorum queues, and has to leave its streams.
