@@ -1,5 +1,6 @@
 import MusterFindings
 import MusterModel
+import MusterState
 import MusterViews
 import Testing
 
@@ -180,6 +181,25 @@ import Testing
         #expect(scene.world.replicas(on: NodeID(unchecked: "n3")) == [])
         #expect(scene.problems == ["diskLost n3"])
         #expect(!scene.text.contains("; start it"))
+    }
+
+    @Test func `nobody is told to wait for a repair that lacks a majority`() throws {
+        var scene = try scene(IncidentScene.threeVoters, after: "silence n3")
+        try scene.play(["holdup n1; holdup n2; disk n3", .stopServer(of: "n3"), "wait 6s"])
+        #expect(scene.text.contains("Muster is giving it the data"), "\(scene.text)")
+        try scene.play([.stopServer(of: "n1"), .stopServer(of: "n2"), "wait 20s"])
+        #expect(!scene.text.contains("Muster is giving it the data"), "\(scene.text)")
+    }
+
+    @Test func `a new disk that needs no replica is not asked to be replaced`() throws {
+        let node = NodeID(unchecked: "n3")
+        var scene = try scene(
+            IncidentScene.placed,
+            after: "policy replacement=observe placement=observe; silence n3; wait 15s; disk n3")
+        #expect(scene.world.state.refusalStillInEffect(of: node)?.code == .storeChanged)
+        try scene.play(["up n4; wait 20s; request drain n3; wait 3m"])
+        #expect(scene.world.replicas(on: node) == [])
+        #expect(scene.world.state.refusalStillInEffect(of: node) == nil)
     }
 
     @Test func `servers with different URLs are not described by the URL of the first`() throws {

@@ -9,7 +9,7 @@ package enum InferredCause: Sendable {
     /// The servers of these pairs run, but have no contact.
     case partition(links: [Link])
     /// A member has started without the data that it had. `isBeingRepaired` says whether a change
-    /// or move is working on one of its seats.
+    /// or move is working on one of its seats, and each of its groups has the majority for that.
     case lostData(isBeingRepaired: Bool)
     /// Only the agents have started without the data. Their servers still work with it.
     case misplacedAgents
@@ -130,9 +130,11 @@ struct InferredCauses {
             state.refusalIfWrongData(of: node) == nil,
             examined.advice(on: .disk(node)).isEmpty
         else { return nil }
-        let isBeingRepaired = state.seats.all.contains {
-            $0.node == node && state.isInProgress($0)
+        let hasLostGroup = state.groups(of: node).contains {
+            examined.health[$0]?.condition == .lost
         }
+        let isBeingRepaired =
+            !hasLostGroup && state.seats.all.contains { $0.node == node && state.isInProgress($0) }
         return Symptom(
             .diskLost, .inferred(.lostData(isBeingRepaired: isBeingRepaired)), nodes: [node],
             since: nodeState.started

@@ -20,8 +20,11 @@ extension ClusterState {
         {
             return nil
         }
+        // With automatic placement, a node may get no replica on its new disk.
+        let isAdmittedWithNewDisk =
+            refused.code == .storeChanged && nodeState.isAdmitted && !nodeState.missesLastCopies
         let isSettled =
-            isMemberWithCurrentDisk(nodeState.identity)
+            (isAdmittedWithNewDisk || isMemberWithCurrentDisk(nodeState.identity))
             && refusalIfMemberOnOtherDisk(nodeState.identity) == nil
             && !nodeState.leaving && !mustRejoinAsNewMember(nodeState)
         return isSettled ? nil : refused
