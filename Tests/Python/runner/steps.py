@@ -122,6 +122,7 @@ def of_every_run() -> list[Step]:
         quick("nats-hook", PYTHON + "agent/test_nats_hook.py", after=()),
         quick("zookeeper-hidden-server", PYTHON + "agent/test_zookeeper_hidden_server.py", after=()),
         quick("zookeeper-links", PYTHON + "agent/test_zookeeper_links.py", after=()),
+        quick("trial-judge", PYTHON + "trial/test_judge.py", after=()),
         quick("runner", PYTHON + "runner/test_runner.py", after=()),
         # Tests with real servers.
         early("etcd-two-of-five", ETCD_STORIES + " two_of_five_are_lost"),

@@ -19,6 +19,11 @@ def has_majority(voters: tuple[str, ...], away: set[str], cuts: Cuts) -> bool:
     return any(2 * sum((candidate, each) not in cuts for each in present) > len(voters) for candidate in present)
 
 
+def takes_majority(voters: tuple[str, ...], machine: str, away: set[str], cuts: Cuts) -> bool:
+    """A group of one or two pauses during a stop, and the answer says so."""
+    return len(voters) > 2 and has_majority(voters, away - {machine}, cuts) and not has_majority(voters, away | {machine}, cuts)
+
+
 def describe_faults(away: set[str], cuts: Cuts) -> str:
     absences = [f"{' '.join(sorted(away))} are away or may stop"] if away else []
     links = [f"{one} does not reach {other}" for one, other in sorted(cuts) if one < other and away.isdisjoint((one, other))]
@@ -45,6 +50,8 @@ class Judge:
         self.permitted: dict[str, float] = {}
         # The running servers that a hook has stopped and that are not judged yet: when, which others were away, and which links were cut.
         self.stopped: dict[str, tuple[float, set[str], Cuts]] = {}
+        # For each group without a leader, the permits that would take the majority of its last known voters.
+        self.doubtful_permits: dict[str, list[tuple[str, set[str], Cuts]]] = {}
         # When a person has last changed members by hand.
         self.changed_by_hand = -1e9
         self.is_only_observing = True
@@ -108,7 +115,9 @@ class Judge:
 
     def compare(self, name: str, group: Group) -> None:
         before, now = self.groups.get(name), time.monotonic()
-        self.groups[name], self.last_led[name] = group, now
+        self.last_led[name], self.groups[name] = now, group
+        for permit in self.doubtful_permits.pop(name, []):
+            self.check_majorities({name: group}, *permit, "may stop")
         if not before or group.is_internal:
             return
         if self.is_only_observing and {*before.learners} != {*group.learners} and now - self.changed_by_hand >= GRACE:
@@ -134,12 +143,16 @@ class Judge:
         # If the server has not run since its disk was lost, the machine has no vote that a stop could take.
         if any(self.last_disk.get(machine) is not each.disk for each in self.installation.machines if each.name == machine):
             return
-        self.check_majorities(dict(self.groups), machine, away, cuts, "may stop")
+        for name, group in list(self.groups.items()):
+            if self.last_led[name] >= asked:
+                self.check_majorities({name: group}, machine, away, cuts, "may stop")
+            elif takes_majority(group.voters, machine, away, cuts):
+                # The voters may have changed just before the group lost its leader. The next leader tells.
+                self.doubtful_permits.setdefault(name, []).append((machine, away, cuts))
 
     def check_majorities(self, groups: dict[str, Group], machine: str, away: set[str], cuts: Cuts, what: str) -> None:
         for name, group in groups.items():
-            # A group of one or two pauses during a stop, and the answer says so.
-            if len(group.voters) > 2 and has_majority(group.voters, away - {machine}, cuts) and not has_majority(group.voters, away | {machine}, cuts):
+            if takes_majority(group.voters, machine, away, cuts):
                 self.find(f"{machine} {what}, which takes the majority of {name}: its voters are {' '.join(sorted(group.voters))}, "
                           f"and {describe_faults(away, cuts)}")
 
