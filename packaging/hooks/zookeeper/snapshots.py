@@ -25,7 +25,7 @@ SETTING = "forceSnapshotSync"
 LINE = f"{SETTING}=true"
 FIRST_SAFE_RELEASE = (3, 9, 4)
 DANGER = "ZooKeeper before 3.9.4 can lose acknowledged writes when a server catches up"
-# Each advice to use the setting has it. The agent cuts an advice at 500 bytes.
+# Each advice to use the setting has it. The agent cuts a warning at 500 bytes.
 CAUTION = ("the remedy sends all data to each server after an election, and no leader is found if that takes longer than "
            "initLimit times tickTime, so with much data also raise initLimit on all servers")
 MARKS = "/muster/snapshots/"

@@ -11,7 +11,7 @@ from step import ROOT
 PASSWORD = "trial-password"
 # The trial goes on with another server after this many seconds, as a client does.
 HURRY = 3
-# Only the disks of the founders have this file.
+# Only the first disks of the founders get this file.
 FOUNDED = "founded"
 
 
@@ -73,10 +73,11 @@ class Engine(abc.ABC):
     def install(self, machine: Machine) -> str:
         """Sets the machine up as the guide says. Returns the options of its agent."""
 
-    def install_founder(self, machine: Machine, command: str) -> None:
-        """The unit of a server that ran before Muster. As the guides demand, it ends when its disk or its membership does."""
+    def install_founder(self, machine: Machine, engine: str, command: str) -> None:
+        """The unit of a server that ran before Muster. After its first start, it has the condition that guardUnit gives it in the guide."""
         (machine.disk.folder / FOUNDED).touch()
-        machine.install_unit("founder", f"[ -e {DATA}/{FOUNDED} ] && [ ! -e {DATA}/muster-state/run ] || exit 0\nexec {command}")
+        machine.write(f"/etc/{engine}/mayStart", (ROOT / f"packaging/hooks/{engine}/mayStart").read_text())
+        machine.install_unit("founder", f"rm {DATA}/{FOUNDED} 2>/dev/null || sh /etc/{engine}/mayStart {DATA} || exit 0\nexec {command}")
 
     def install_hooks(self, machine: Machine, engine: str, common: str, port: int, more: str = "") -> str:
         """The set-up of an engine with installed hooks."""

@@ -8,9 +8,8 @@ import socket
 
 from machines import DATA, Machine
 from ordinary_stores import FILES
-from step import ROOT
 
-from .base import FOUNDED, HURRY, PASSWORD, Engine, Group, Unavailable, block_of_guide
+from .base import HURRY, PASSWORD, Engine, Group, Unavailable, block_of_guide
 
 SERVER = FILES / "usr/sbin/nats-server"
 # Only this error says that a message is missing. A stream without a leader answers with another one.
@@ -77,18 +76,12 @@ class Nats(Engine):
             self.common = self.common.replace("cluster {", f'cluster {{\n  authorization {{ user: route, password: "{PASSWORD}" }}')
             self.login = f"route:{PASSWORD}@"
 
-    def install_founder(self, machine: Machine, command: str) -> None:
-        """After its first start, the unit has the condition that guardUnit gives it in the guide."""
-        (machine.disk.folder / FOUNDED).touch()
-        machine.write("/etc/nats/mayStart", (ROOT / "packaging/hooks/nats/mayStart").read_text())
-        machine.install_unit("founder", f"rm {DATA}/{FOUNDED} 2>/dev/null || sh /etc/nats/mayStart {DATA} || exit 0\nexec {command}")
-
     def install(self, machine: Machine) -> str:
         if machine in self.founders:
             routes = json.dumps([f"nats://{self.login}{each.address}:6222" for each in self.founders])
             text = self.common.replace("$MUSTER_ROUTES", routes).replace("$MUSTER_ROUTE", f'"{machine.address}:6222"').replace("$MUSTER_DATA", f'"{DATA}"')
             machine.write("/etc/nats/nats.conf", f'server_name: {machine.name}\nlisten: "{machine.address}:4222"\n{text}')
-            self.install_founder(machine, f"{SERVER} -c /etc/nats/nats.conf")
+            self.install_founder(machine, "nats", f"{SERVER} -c /etc/nats/nats.conf")
         return self.install_hooks(machine, "nats", self.common, 4222, f"program = {SERVER}\n")
 
     def create(self, machine: Machine, store: str, kind: str) -> str | None:

@@ -10,9 +10,8 @@ from kazoo.exceptions import KazooException
 from kazoo.handlers.threading import KazooTimeoutError
 from machines import DATA, Machine
 from ordinary_stores import class_path
-from step import ROOT
 
-from .base import FOUNDED, HURRY, PASSWORD, Engine, Group, Unavailable, block_of_guide
+from .base import HURRY, PASSWORD, Engine, Group, Unavailable, block_of_guide
 
 OF_FOUNDERS = "reconfigEnabled=true\nstandaloneEnabled=false\nforceSnapshotSync=true\n"
 
@@ -26,12 +25,6 @@ class ZooKeeper(Engine):
         self.common = block_of_guide("zookeeper", "conf").replace("DIGEST", digest) + "preAllocSize=1024\n"
         self.observers = self.founders[3:] if self.founders[3:] and self.chooses("observers") else []
 
-    def install_founder(self, machine: Machine, command: str) -> None:
-        """After its first start, the unit has the condition that guardUnit gives it in the guide."""
-        (machine.disk.folder / FOUNDED).touch()
-        machine.write("/etc/zookeeper/mayStart", (ROOT / "packaging/hooks/zookeeper/mayStart").read_text())
-        machine.install_unit("founder", f"rm {DATA}/{FOUNDED} 2>/dev/null || sh /etc/zookeeper/mayStart {DATA} || exit 0\nexec {command}")
-
     def install(self, machine: Machine) -> str:
         server = f"java -Xmx192m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp {class_path()} org.apache.zookeeper.server.quorum.QuorumPeerMain"
         if machine in self.founders:
@@ -39,7 +32,7 @@ class ZooKeeper(Engine):
             lines = "".join(f"server.{each.number}={each.address}:2888:3888{':observer' * (each in self.observers)};{each.address}:2181\n"
                             for each in self.founders)
             machine.write("/etc/zookeeper/zoo.cfg", f"{self.common}dataDir={DATA}\n{OF_FOUNDERS}{lines}")
-            self.install_founder(machine, f"{server} /etc/zookeeper/zoo.cfg")
+            self.install_founder(machine, "zookeeper", f"{server} /etc/zookeeper/zoo.cfg")
         return self.install_hooks(machine, "zookeeper", self.common, 2181, f"program = {server}\n")
 
     @contextlib.contextmanager
