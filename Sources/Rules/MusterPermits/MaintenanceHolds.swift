@@ -53,12 +53,13 @@ package struct MaintenanceHolds: RuleComponent {
         }
         let nodeState = nodes[node]
         let endsHoldOrDrain = nodeState?.ordinaryHold != nil || nodeState?.drained != nil
+        let permits = try permitsEnded(
+            by: request, of: nodeState, besideHoldOrDrain: endsHoldOrDrain)
         var events =
             requestAdmission.eventsRejectingWaitingRequests(for: request) {
                 $0.holdsNode && $0.node == node
             }
-            + permitsEnded(by: request, of: nodeState, besideHoldOrDrain: endsHoldOrDrain)
-            .flatMap { $0.eventsToEnd(on: node, .request) }
+            + permits.flatMap { $0.eventsToEnd(on: node, .request) }
         if endsHoldOrDrain { events.append(.node(.released(node, why: .request))) }
         if !events.isEmpty {
             return events
@@ -76,12 +77,26 @@ package struct MaintenanceHolds: RuleComponent {
     /// the node. So other people's permits end only if the release can mean nothing else.
     private func permitsEnded(
         by request: Request, of nodeState: NodeState?, besideHoldOrDrain: Bool
-    )
-        -> [Permit]
-    {
-        let all = nodeState?.permits?.all ?? []
+    ) throws(RefusalError) -> [Permit] {
+        guard let nodeState, let all = nodeState.permits?.all, let oldest = all.first else {
+            return []
+        }
         let own = all.filter { $0.interval.principal == request.principal }
-        return besideHoldOrDrain || !own.isEmpty ? own : all
+        if besideHoldOrDrain || !own.isEmpty { return own }
+        if mayMeanVanishedPermit(of: nodeState, insteadOf: oldest) {
+            let owner = oldest.interval.principal.text
+            throw RefusalError(.anothersPermit(nodeState.identity.node, 1, owner))
+        }
+        return all
+    }
+
+    /// Whether somebody may still believe to have a permit that has ended, or that a restore has lost.
+    private func mayMeanVanishedPermit(of nodeState: NodeState, insteadOf other: Permit) -> Bool {
+        if let restore = cluster.restoredAt, now - restore < Interval.lengthMax { return true }
+        guard let end = nodeState.lastPermitEnd, end.why != .renewed else { return false }
+        // Its owner may repeat a release, or may not know that the permit has ended by itself.
+        return end.at > other.interval.since
+            || end.why != .request && now - end.at < Interval.lengthDefault
     }
 
     /// Pauses all automation.

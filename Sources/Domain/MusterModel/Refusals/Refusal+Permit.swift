@@ -29,7 +29,8 @@ extension Refusal {
 
     /// The number is that of the permits which the request may mean.
     package static let anothersPermit = RefusalReason(.wrongPermit, .owner) {
-        (_, node: NodeID, _: Int, owner: String) in "this permit of \(node) belongs to \(owner)"
+        (_, node: NodeID, _: Int, owner: String) in
+        "this permit of \(node) belongs to \(owner); if that owner will not stop the node any more, release the permit by its id"
     }
 
     package static let severalPermits = RefusalReason(.wrongPermit, .owner) {
