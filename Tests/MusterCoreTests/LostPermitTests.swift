@@ -7,63 +7,102 @@ struct LostPermitTests {
     private var world = PermitWorld()
     private let one = VotingGroup.name(1)
 
-    /// Grants a permit, and returns what the node's agent notes.
-    private mutating func permit() throws -> PermitSpan {
-        #expect(world.askToStop(1, until: .finished) == nil)
-        return try #require(world.state.nodes[one]?.permitSpan)
+    /// Grants a permit, and returns what the agents note.
+    private mutating func permit(of owner: String = "ann") throws -> KnownPermit {
+        #expect(world.askToStop(1, until: .finished, by: owner) == nil)
+        return KnownPermit(try #require(world.permits(of: 1).last), of: one)
     }
 
     /// Grants a permit, and sets the journal back to the time before it.
-    private mutating func lostPermit() throws -> PermitSpan {
-        let backup = world
-        let span = try permit()
-        world = backup
+    private mutating func lostPermit() throws -> KnownPermit {
+        let backup = (world.state, world.evidence)
+        let known = try permit()
+        (world.state, world.evidence) = backup
         world.pass(seconds: 10)
-        return span
+        return known
     }
 
-    private mutating func report(_ span: PermitSpan) throws -> [Event] {
-        let identity = try #require(world.state.nodes[one]).identity
+    private mutating func report(_ known: KnownPermit..., by voter: Int = 1) throws -> [Event] {
+        let identity = try #require(world.state.nodes[VotingGroup.name(voter)]).identity
         var report = GroupsReport(observer: identity, groups: [])
-        report.permits = span
+        report.permits = known
         return world.decide(.fact(.groupObserved(report)))
     }
 
-    @Test mutating func `no other voter may stop until somebody releases the node`() throws {
-        let span = try lostPermit()
-        #expect(try report(span).count == 1)
-        #expect(try report(span).isEmpty)
-        #expect(world.state.nodes[one]?.permitSpan?.until == span.until)
-        #expect(world.permits(of: 1).isEmpty)
+    @Test mutating func `no other voter may stop until the owner has finished`() throws {
+        let known = try lostPermit()
+        #expect(try report(known, known).count == 1)
+        #expect(try report(known).isEmpty)
         #expect(world.askToStop(2, by: "bob")?.code == .quorumAfter)
-        #expect(world.ask(.release(node: one)) == nil)
+        #expect(world.ask(.finish(node: one, settling: .zero, needsBoot: false)) == nil)
+        world.pass(seconds: 5)
+        #expect(try report(known).isEmpty)
         #expect(world.askToStop(2, by: "bob") == nil)
     }
 
-    @Test mutating func `a permit that is recorded, or whose end is, changes nothing`() throws {
-        let span = try permit()
-        #expect(try report(span).isEmpty)
-        #expect(world.ask(.release(node: one)) == nil)
-        #expect(try report(span).isEmpty)
+    @Test mutating func `it outlasts the release of another owner`() throws {
+        _ = try permit(of: "bob")
+        let known = try lostPermit()
+        _ = try report(known)
+        #expect(world.ask(.release(node: one), by: "bob") == nil)
+        #expect(world.permits(of: 1).map(\.id) == [known.id])
     }
 
-    @Test mutating func `an expired permit changes nothing`() throws {
-        let span = try lostPermit()
-        world.state.at = span.until
-        #expect(try report(span).isEmpty)
+    @Test mutating func `a permit that is recorded, or whose end is, changes nothing`() throws {
+        let known = try permit()
+        #expect(try report(known).isEmpty)
+        world.pass()
+        world.state.restoredAt = world.state.at
+        #expect(world.ask(.release(node: one)) == nil)
+        #expect(try report(known).isEmpty)
+    }
+
+    @Test mutating func `a lost extension is recorded`() throws {
+        var known = try permit()
+        known.until = known.until + .seconds(60)
+        _ = try report(known)
+        #expect(world.permits(of: 1).map(\.interval.until) == [known.until])
     }
 
     @Test mutating func `the end of a permit from the backup does not hide a lost one`() throws {
         _ = try permit()
-        let span = try lostPermit()
+        let known = try lostPermit()
         world.state.restoredAt = world.state.at
         #expect(world.ask(.release(node: one)) == nil)
-        #expect(try report(span).count == 1)
+        #expect(try report(known).count == 1)
     }
 
-    @Test mutating func `a report holds a node no longer than a request can`() throws {
-        let now = world.state.at
-        _ = try report(PermitSpan(since: now, until: now + Interval.lengthMax * 10))
-        #expect(world.state.nodes[one]?.hold?.until == now + Interval.lengthMax)
+    @Test mutating func `a released permit does not return after a second restore`() throws {
+        _ = try report(try lostPermit())
+        let recovered = KnownPermit(try #require(world.permits(of: 1).first), of: one)
+        world.pass()
+        let restore = world.state.at
+        world.state.restoredAt = restore
+        world.state.nodes.update(one) { $0.started = restore }
+        #expect(world.ask(.release(node: one)) == nil)
+        #expect(try report(recovered).isEmpty)
+    }
+
+    @Test mutating func `a release before it is reported leaves the permit of another`() throws {
+        let bobs = try permit(of: "bob")
+        _ = try lostPermit()
+        world.state.restoredAt = world.state.at
+        #expect(world.ask(.release(node: one))?.code == .wrongPermit)
+        #expect(world.permits(of: 1).map(\.id) == [bobs.id])
+    }
+
+    @Test mutating func `another member speaks for the node only after a restore`() throws {
+        let known = try lostPermit()
+        #expect(try report(known, by: 2).isEmpty)
+        world.state.restoredAt = world.state.at
+        #expect(try report(known, by: 2).count == 1)
+    }
+
+    @Test(arguments: [Duration.zero, Interval.lengthMax * 2])
+    mutating func `a permit that has expired or is too long changes nothing`(left: Duration) throws
+    {
+        var known = try lostPermit()
+        known.until = world.state.at + left
+        #expect(try report(known).isEmpty)
     }
 }

@@ -8,7 +8,7 @@ extension Sample {
 
     static let permitsReport: GroupsReport = {
         var report = GroupsReport(observer: identity, groups: [])
-        report.permits = PermitSpan(since: time(1), until: time(2))
+        report.permits = (permitState.nodes[n1]?.permits?.all ?? []).map { KnownPermit($0, of: n1) }
         return report
     }()
 

@@ -35,7 +35,7 @@ extension MemberRecord {
         problems = known.problems
         inventory = state.inventory(of: known)
         question = state.stopQuestion(for: node)
-        permits = known.permitSpan
+        permits = known.permits?.all.map { KnownPermit($0, of: node) } ?? []
         givenUp = known.lastCopies?.risks ?? AcceptedRisks()
         isRemovedByOthers =
             state.tombstones[known.identity.store].map { $0.reason == .external && !$0.stopped }

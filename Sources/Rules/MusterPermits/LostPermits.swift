@@ -4,37 +4,80 @@ package import MusterVerdicts
 
 /// Rule 7.14: does an agent remember a permit that the journal has lost?
 ///
-/// The owner of such a permit may still stop the node, so the node is held until the permit would have
-/// expired. It gets no new permit, because an agent must not be able to grant one.
+/// The owner of such a permit may still stop the node, so the permit is recorded again. That answers no
+/// request, and so tells nobody else that a stop is safe.
 ///
-/// For example, Ann gets a permit for n2, and then the log is restored from last night's backup. The agent
-/// of n2 reports the permit before it announces its node. So Bob gets no permit for n3.
+/// For example, Ann gets a permit for n2, and then the log is restored from last night's backup. Each agent
+/// reports the permit before it announces its node. So Bob gets no permit for n3 until Ann has finished.
 package struct LostPermits: RuleComponent {
     package let situation: Situation
 
     package init(_ situation: Situation) { self.situation = situation }
 
-    /// The event that holds the reporting node; empty if the journal knows its permits, or their end.
+    /// The events that record the lost permits and extensions in a report.
     package func events(for report: GroupsReport) -> [Event] {
-        guard let remembered = report.permits, now < remembered.until,
-            let nodeState = nodes[report.observer.node],
-            !isRecorded(remembered, in: nodeState), !hasEnded(remembered, in: nodeState)
-        else { return [] }
-        let expiry = min(remembered.until, now + Interval.lengthMax)
-        let span = PermitSpan(since: now, until: max(expiry, nodeState.ordinaryHold?.until ?? now))
-        return [.node(.held(report.observer.node, span.substituteHold))]
+        var permitsByNode = SortedMap<NodeID, SortedMap<RequestID, KnownPermit>>()
+        for known in report.permits where isCredible(known, from: report.observer.node) {
+            permitsByNode.update(known.node, default: SortedMap()) { $0[known.id] = known }
+        }
+        return permitsByNode.flatMap { node, permits -> [Event] in
+            guard let nodeState = nodes[node] else { return [] }
+            let room = max(0, Permits.countMax - (nodeState.permits?.all.count ?? 0))
+            return permits.values.compactMap { eventRecording($0, of: nodeState, in: report) }
+                .prefix(room).map(Event.node)
+        }
     }
 
-    private func isRecorded(_ remembered: PermitSpan, in nodeState: NodeState) -> Bool {
-        guard let recorded = nodeState.permitSpan else { return false }
-        return recorded.since >= remembered.since && recorded.until >= remembered.until
+    /// A permit keeps Muster from removing its node. So a member speaks for another node only about the
+    /// time before a restore.
+    private func isCredible(_ known: KnownPermit, from reporter: NodeID) -> Bool {
+        guard now < known.until, known.until <= min(known.since, now) + Interval.lengthMax
+        else { return false }
+        return known.node == reporter || cluster.isMember(reporter) && predatesRestore(known)
     }
 
-    /// A journal that has recorded the end of a permit knows all earlier grants, unless it was restored in
-    /// between. Then the permit that has ended may be an older one from the backup.
-    private func hasEnded(_ remembered: PermitSpan, in nodeState: NodeState) -> Bool {
-        guard let end = nodeState.lastPermitEnd?.at, end >= remembered.since else { return false }
-        guard let restore = cluster.restoredAt else { return true }
-        return restore < remembered.since || end < restore
+    private func predatesRestore(_ known: KnownPermit) -> Bool {
+        cluster.restoredAt.map { known.since < $0 } ?? false
+    }
+
+    /// Nil if the journal has the permit, or its end.
+    private func eventRecording(
+        _ known: KnownPermit, of nodeState: NodeState, in report: GroupsReport
+    )
+        -> NodeEvent?
+    {
+        if var permit = nodeState.permits?[known.id] {
+            let until = min(known.until, permit.interval.since + Interval.lengthMax)
+            guard permit.interval.until < until else { return nil }
+            permit.interval.until = until
+            return .permitChanged(known.node, permit, why: .extended)
+        }
+        if hasEnded(known, of: nodeState, reporter: report.observer.node) { return nil }
+        let reason =
+            "the journal had lost this permit, and the agent of \(report.observer.node) remembers it"
+        let interval = Interval(
+            since: now, until: known.until, principal: known.owner, reason: reason)
+        var permit = Permit(id: known.id, interval: interval, ending: known.ending)
+        permit.granted = cluster.head.sequence.next
+        var grant = PermitGrant(permit, run: nil)
+        grant.unchecked = PermitGrant.recordedAgain
+        return .stopAllowed(known.node, grant: grant)
+    }
+
+    /// Whether the journal has had the permit.
+    ///
+    /// The state keeps only the latest requests. For older ones, a later end of any permit of the node shows
+    /// that. But a permit from an old copy of the journal can end later too: by expiry, or after a restore.
+    private func hasEnded(_ known: KnownPermit, of nodeState: NodeState, reporter: NodeID) -> Bool {
+        if cluster.requests.contains(RequestRecord(id: known.id, outcome: .completed)) {
+            return true
+        }
+        guard let end = nodeState.lastPermitEnd, end.at >= known.since, end.why != .expired
+        else { return false }
+        guard let restore = cluster.restoredAt, known.since < restore, end.at >= restore else {
+            return true
+        }
+        // An agent that has started since the restore has already reported what that had lost.
+        return nodes[reporter].map { $0.started >= restore } ?? false
     }
 }

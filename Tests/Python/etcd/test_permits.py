@@ -103,10 +103,12 @@ class PermitTests(unittest.TestCase):
     def test_a_permit_still_counts_after_the_restore_of_an_older_backup(self):
         backup = str(self.muster.folder / "muster.backup")
         self.muster.run("backup", backup)
+        # Only the other agents learn of this permit.
+        self.muster.agents[self.one].terminate()
+        self.muster.agents[self.one].wait()
         self.assertEqual(self.hold(self.one, "ann", "--until-finished", "--wait"), 0)
-        # Muster records a restart only from an agent that has read the permit.
-        self.restart(self.one)
-        wait_for("Muster has seen the restart", lambda: self.stops(self.one) == 1)
+        notes = self.etcd.agent_folder(self.servers[self.two]) / "muster-journal"
+        wait_for("an agent has noted the permit", lambda: '"owner":"ann"' in notes.read_text())
         for process in self.muster.processes:
             process.kill()
             process.wait()
@@ -119,8 +121,7 @@ class PermitTests(unittest.TestCase):
             self.muster.beside(self.etcd, server)
         wait_for("the agents have started", lambda: all(self.muster.ask("node", name)["start"] != starts[name] for name in starts))
         self.assert_stays_held(self.one)
-        self.assertIn(f"muster release {self.one}", " ".join(self.muster.run("status", check=False).stdout.split()))
-        self.muster.run("release", self.one, "--as", "ann")
+        self.muster.run("finish", self.one, "--as", "ann", "--settle", "1s")
         self.assertEqual(self.hold(self.two, "bob", "--until-back", "--wait"), 0)
         self.muster.run("verify", "--strict")
 

@@ -6,7 +6,7 @@ extension AgentNote: WireUnion {
     package static let cases = JSONWords<Self>(
         [
             .began(.zero, executor: .zero, action: "", notAfter: .zero), .ended(.zero, .zero),
-            .reported(.zero), .permits(nil),
+            .reported(.zero), .permits([]),
         ].map { ("\($0.kind)", $0) })
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -27,10 +27,10 @@ extension AgentNote: WireUnion {
             field.kind("reported", "The result was published and acknowledged.")
             try field("command", &id, "The id of the command.")
             field.set(&self, to: .reported(id))
-        case .permits(var span):
-            field.kind("permits", "The permits of the node have changed.")
-            try field("span", &span, "Absent if it has none.")
-            field.set(&self, to: .permits(span))
+        case .permits(var known):
+            field.kind("permits", "The permits in the cluster have changed.")
+            try field("permits", &known, "All of them.")
+            field.set(&self, to: .permits(known))
         }
     }
 }

@@ -20,7 +20,7 @@ internal import MusterWire
 /// | `MembersView` | What has the manager published about the nodes? |
 /// | `IdentityCheck` | Does the manager still take this process for the node? |
 /// | `StopAnswers` | What is the answer to a question about a planned stop? |
-/// | `PermitMemory` | Which permits of the node may the journal have lost? |
+/// | `PermitMemory` | Which permits may the journal have lost? |
 ///
 /// ```
 ///             ┌────────────── new store ──────────────┐
@@ -205,6 +205,8 @@ package struct AgentLoop: Sendable {
                 commands.admitWaitingCommands(
                     brokerTime: time, isAgentStopping: isStopping, &outbox, &effects)
             }
+            if ownRecord != nil { permitMemory.noteChanges(by: identity, &outbox, &effects) }
+            permitMemory.repeatIfDue(by: identity, now: now, &outbox)
             if heartbeatDue.map({ now >= $0 }) ?? true { sendHeartbeat() }
         }
         advanceShutdown()
@@ -273,6 +275,8 @@ package struct AgentLoop: Sendable {
     private mutating func handleAcknowledgement(_ token: UInt64, appendedAt time: Timestamp) {
         effects.logIfChanged("log", .warning, "")
         if let sentAt = evidenceSender.finishAppend(token, isAcknowledged: true) {
+            // The log answers again, and the manager may rely on this node as soon as it hears it.
+            if outbox.contains(.permits) { outbox.endBackoff() }
             return brokerClock.note(time, sent: sentAt)
         }
         guard let index = outbox.index(ofAppend: token) else { return }
@@ -306,6 +310,7 @@ package struct AgentLoop: Sendable {
         case _ where error.isTransient:
             effects.logIfChanged(
                 "log", .warning, "the log does not answer; the agent tries again: \(error)")
+            permitMemory.noteFailedAppend()
             if let index { retryUnlessOutdated(at: index) }
         // Nothing can be appended until a person helps.
         default: return halt(.log(error))
@@ -405,7 +410,7 @@ package struct AgentLoop: Sendable {
             phase = .announcing
             expectsNoData = observation.isBasedOnDiskFiles && observation.engine == nil
             announcer.announce(identity, observation, &outbox)
-            permitMemory.report(by: identity, &outbox)
+            permitMemory.reportAtStart(by: identity, &outbox)
         } else if isAnnouncementOverridden {
             announcer.repeatAnnouncement(identity, observation, &outbox)
         } else if let before {
@@ -535,7 +540,9 @@ package struct AgentLoop: Sendable {
     private mutating func handleMemberRecord(_ record: MemberRecord) {
         guard record.cluster == settings.cluster else { return }
         let asked = members[record.node]?.question
-        guard members.update(with: record), record.node == identity.node else { return }
+        guard members.update(with: record) else { return }
+        permitMemory.see(record)
+        guard record.node == identity.node else { return }
         if record.question != nil, record.question != asked { observationDue = now }
         identityCheck.noteRecord(record, now: now)
         if identityCheck.wasCurrent, isSupersededByLaterStart { return haltForNewerProcess(record) }
@@ -547,7 +554,6 @@ package struct AgentLoop: Sendable {
         }
         guard record.store == identity.store, record.start == identity.start else { return }
         identityCheck.noteRecordOfOwnStart(record, announcedAt: announcer.announcedAt)
-        permitMemory.follow(record, &effects)
         evidenceSender.follow(listener: record.listener)
         effects.logIfChanged(
             "refusal", .warning,

@@ -1,22 +1,22 @@
 package import MusterModel
 
-/// An entry of the local journal: the progress of a command, or the node's permits.
+/// An entry of the local journal: the progress of a command, or the known permits.
 package enum AgentNote: Hashable, Sendable {
     /// The command is about to be carried out. Written durably before anything is done.
     case began(CommandID, executor: NodeIdentity, action: String, notAfter: Timestamp)
     case ended(CommandID, CommandOutcome)
     /// The log has acknowledged the outcome.
     case reported(CommandID)
-    /// The members view shows these permits for the node; nil: none.
-    case permits(PermitSpan?)
+    /// The members view shows these permits in the cluster, and no others.
+    case permits([KnownPermit])
 }
 
 /// What earlier processes of the agent have done and seen: the fold of the local journal.
 package struct AgentMemory: Hashable, Sendable {
     /// The commands that were begun, by id, and their progress.
     package private(set) var commands = SortedMap<CommandID, Entry>()
-    /// The node's permits as they were last seen; nil if it had none.
-    package private(set) var permits: PermitSpan?
+    /// The permits in the cluster as they were last seen.
+    package private(set) var permits: [KnownPermit] = []
 
     /// A command that was begun.
     package struct Entry: Hashable, Sendable {
@@ -37,7 +37,7 @@ package struct AgentMemory: Hashable, Sendable {
             commands[id] = Entry(executor: executor, action: action, notAfter: notAfter)
         case .ended(let id, let outcome): commands.update(id) { $0.outcome = outcome }
         case .reported(let id): commands.update(id) { $0.isReported = true }
-        case .permits(let span): permits = span
+        case .permits(let known): permits = known
         }
     }
 
@@ -62,6 +62,6 @@ package struct AgentMemory: Hashable, Sendable {
             if entry.isReported { notes.append(.reported(id)) }
             return notes
         }
-        return ofCommands + (permits == nil ? [] : [.permits(permits)])
+        return ofCommands + (permits.isEmpty ? [] : [.permits(permits)])
     }
 }

@@ -11,7 +11,7 @@ internal import MusterWire
 ///
 /// Invariants:
 /// - A fact is in flight at most once at a time. Sending a fact again is harmless.
-/// - The list of the node's groups and its permits are acknowledged before `nodeUp` is sent, and the
+/// - The list of the node's groups and the permits are acknowledged before `nodeUp` is sent, and the
 ///   first `nodeUp` before all other facts except the node's problems.
 ///
 /// Example: a node with thousands of groups adds two parts of its list, `nodeUp`, and its disk
@@ -47,7 +47,7 @@ package struct FactOutbox: Sendable {
         case nodeUp
         /// A part of the list of the node's groups, or a change of that list.
         case groupList
-        /// The permits that the agent remembers from before this start.
+        /// Permits that the journal may have lost.
         case permits
         /// The complete list of the node's problems.
         case problems
@@ -133,9 +133,13 @@ package struct FactOutbox: Sendable {
 
     /// Removes a fact that the log has stored, and ends the backoff.
     package mutating func acknowledge(at index: Int) -> Entry {
+        endBackoff()
+        return entries.remove(at: index)
+    }
+
+    mutating func endBackoff() {
         consecutiveFailures = 0
         retryAt = .zero
-        return entries.remove(at: index)
     }
 
     mutating func discard(at index: Int) { entries.remove(at: index) }

@@ -18,8 +18,8 @@ package struct GroupsReport: Hashable, Sendable {
     package var repeated: [RepeatedReport] = []
     /// On the topic `events`; nil if the report says nothing about it.
     @Boxed package var inventory: Inventory?
-    /// The node's permits as the agent knew them before this start, on the topic `events`.
-    @Boxed package var permits: PermitSpan?
+    /// Permits that the agent has seen and the journal may have lost, on the topic `events`.
+    package var permits: [KnownPermit] = []
 
     package init(observer: NodeIdentity, groups: [GroupReport], problems: [NodeProblem]? = nil) {
         self.observer = observer

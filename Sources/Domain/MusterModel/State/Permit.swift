@@ -93,6 +93,9 @@ package struct PermitGrant: Hashable, Sendable {
     /// Why the engine's own check was not asked; nil if it has agreed.
     package var unchecked: String?
 
+    /// `unchecked` of a permit that the journal had lost (rule 7.14).
+    package static let recordedAgain = "it was granted earlier, and is only recorded again"
+
     package init(_ permit: Permit, run: ServerRun?) {
         self.permit = permit
         self.run = run

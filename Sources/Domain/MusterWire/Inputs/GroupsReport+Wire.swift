@@ -28,8 +28,8 @@ extension GroupsReport: WireObject {
         )
         try field("inventory", &inventory, since: 5, "On the topic events; absent: unchanged.")
         try field(
-            "permits", &permits, since: 20,
-            "On the topic events: the permits in the node's last record of members before this start."
+            "permits", &permits, since: 20, default: [],
+            "On the topic events: permits from the topic members, which the journal may have lost."
         )
     }
 }

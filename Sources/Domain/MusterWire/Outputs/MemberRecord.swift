@@ -40,8 +40,8 @@ package struct MemberRecord: Hashable, Sendable {
     package var isRemovedByOthers = false
     /// Whether its current start has announced that it stops.
     package var isStopping = false
-    /// Set while somebody may stop it.
-    package var permits: PermitSpan?
+    /// The permits to stop it, the oldest first.
+    package var permits: [KnownPermit] = []
 
     /// A group that the node is a member of, or whose data it has.
     package struct GroupEntry: Hashable, Sendable {
@@ -178,7 +178,7 @@ extension MemberRecord: WireObject {
         try field(
             "stopping", &isStopping, since: 10, default: false,
             "Whether its current start has announced that it stops.")
-        try field("permits", &permits, since: 20, "Present while somebody may stop it.")
+        try field("permits", &permits, since: 20, default: [], "The permits to stop it.")
     }
 }
 

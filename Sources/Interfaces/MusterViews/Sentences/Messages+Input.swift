@@ -75,6 +75,14 @@ extension Messages {
         case .forget(let node): "forget " + (node?.text ?? "the cluster")
         }
     }
+
+    /// The same for a whole request, which may be about a permit.
+    static func asked(in request: Request) -> String {
+        guard case .extend(let node, let by) = request.action, request.permit != nil else {
+            return asked(request.action)
+        }
+        return "extend the permit of \(node.text) by \(length(by))"
+    }
 }
 
 extension ListedGroups {

@@ -17,6 +17,9 @@ package struct PermitWords {
             "\(node.text) may stop: \(permit.interval.principal.text) has the permit \(permit.id.text), "
                 + "which ends \(ending(of: permit)), or at \(Messages.moment(permit.interval.until))"
         ]
+        if grant.unchecked == PermitGrant.recordedAgain {
+            return (parts + [PermitGrant.recordedAgain]).joined(separator: "; ")
+        }
         if permit.ending == .back && grant.run == nil {
             parts.append(
                 "its server is not seen running now, so its next start does not end the permit; if you "

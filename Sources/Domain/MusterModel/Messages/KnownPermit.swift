@@ -1,0 +1,19 @@
+/// A permit as agents know it. They keep it on their disks, because the journal can lose a permit while its
+/// owner still relies on it (rule 7.14).
+package struct KnownPermit: Hashable, Sendable {
+    package var node: NodeID
+    package var id: RequestID
+    package var owner: Principal
+    package var ending: Permit.Ending
+    package var since: Timestamp
+    package var until: Timestamp
+
+    package init(_ permit: Permit, of node: NodeID) {
+        self.node = node
+        id = permit.id
+        owner = permit.interval.principal
+        ending = permit.ending
+        since = permit.interval.since
+        until = permit.interval.until
+    }
+}
