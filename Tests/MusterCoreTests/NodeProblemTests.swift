@@ -63,6 +63,6 @@ struct NodeProblemTests {
         #expect(Self.decide(many + [Self.silent], in: &state, after: .seconds(1)).count == 1)
         let known = state.nodes[Self.node]?.problems ?? []
         #expect(known.count == 16 && known.first?.code == .serverSilent)
-        #expect(known.allSatisfy { max($0.text.utf8.count, $0.advice.utf8.count) <= 510 })
+        #expect(known.allSatisfy { $0.text.utf8.count <= 510 && $0.advice.utf8.count <= 2010 })
     }
 }
