@@ -161,6 +161,25 @@ class CopyTests(unittest.TestCase):
         until("the broker has its replica again", self.is_whole)
         self.assertEqual(self.victim.messages("orders"), ["old"])
 
+    def test_a_damaged_index_of_a_classic_queue_costs_only_that_queue(self):
+        if not self.first.ask("overview")["rabbitmq_version"].startswith("3.10."):
+            self.skipTest("later releases may use another index")
+        self.muster.ends(self.victim)
+        self.muster.environment["RABBITMQ_LOG_BASE"] = self.victim.environment()["RABBITMQ_LOG_BASE"]
+        self.muster.beside(self.victim)
+        self.declares({"damaged": {}, "intact": {}})
+        self.victim.kill()
+        note = next(each for each in self.victim.data.rglob(".queue_name") if "QUEUE: damaged" in each.read_text())
+        # After half an entry, RabbitMQ reads the next bytes as the number of a message, which is too high.
+        note.with_name("0.idx").write_bytes(b"\x7f\xff")
+        self.victim.start()
+        advice = until("status has the advice", lambda: re.search(r"classic queue damaged .*? move only the folder (\S+)", self.status()))
+        self.victim.kill()
+        pathlib.Path(advice[1]).rename(self.victim.folder / "old")
+        self.victim.start()
+        self.victim.until_started()
+        self.assertEqual((self.messages("damaged"), self.messages("intact")), ([], ["old"]))
+
     def test_a_volume_that_misses_a_boot_loses_nothing_also_if_the_broker_starts_by_itself(self):
         queues = {name: SINGLES[name] for name in ("legacy", "single")}
         self.declares(queues)

@@ -229,6 +229,10 @@ class Person:
                 peers = re.search(r"all brokers except (.+?)\. Then", sentence)
                 self.start_apart(self.installation.machine(found[1]), found[3], found[2].split(), peers[1].split() if peers else [])
             return
+        if found := re.search(r"(\w+@\w+): [^;]* index of the classic queue (\w+) .*? move only the folder (\S+)", sentence):
+            self.tell(f"reads, and does: {sentence}")
+            self.give_up_folder(self.installation.machine(found[1]), found[2], found[3])
+            return
         if self.is_over.is_set() and self.start_stopped(sentence):
             return
         for line in re.findall(r"`muster ([^`]+)`", sentence):
@@ -253,6 +257,12 @@ class Person:
         # Faults that still last would undo work on a machine.
         if self.is_over.is_set() and (step := re.search(r"(?<!do not )\b(re)?start (it|its|the)\b[^;]*", sentence)):
             self.work_on_machine(sentence, step[0])
+
+    def give_up_folder(self, machine: Machine, name: str, folder: str) -> None:
+        """A fault has damaged the only copy of this store."""
+        for store in self.clients.stores:
+            store.is_given_up |= store.name == name
+        machine.shell(f"systemctl stop {self.engine.units}; mv {folder} $(mktemp -d); systemctl start {self.engine.units}")
 
     def start_stopped(self, sentence: str) -> bool:
         """The first step after the loss of a majority. Returns whether it has brought a server back."""

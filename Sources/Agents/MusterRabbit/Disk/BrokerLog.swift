@@ -61,6 +61,22 @@ package struct BrokerLog: Sendable {
             toBytes: 200)
     }
 
+    /// The folder of a classic queue whose index the last start could not read, relative to the broker's folder;
+    /// nil if there is none. That start never ends. The crash report lists the open journal of the index.
+    var folderOfDamagedIndex: String? {
+        let lines = lastLines
+        guard let start = lines.lastIndex(where: Self.showsLaterStart),
+            lines[start].hasPrefix("Starting"),
+            let crash = lines[start...].firstIndex(where: {
+                $0.contains("{rabbit_queue_index,parse_segment_entries,")
+            })
+        else { return nil }
+        let index = /(msg_stores\/vhosts\/\w+\/queues\/\w+)\/journal\.jif"/
+        return lines[crash...].lazy.compactMap { $0.firstMatch(of: index) }.first.map {
+            String($0.1)
+        }
+    }
+
     private var lastLines: [String] {
         var state = stat()
         guard stat(path, &state) == 0 else { return [] }

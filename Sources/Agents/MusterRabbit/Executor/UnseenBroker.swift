@@ -16,11 +16,11 @@ struct UnseenBroker {
 
     func problem(_ failure: ErlangProblem) -> NodeProblem {
         switch failure {
-        case .absent(let why): problemOfAbsence(why)
+        case .absent(let why): problemOfDamagedIndex ?? problemOfAbsence(why)
         // A service manager repeats this start, but it can never succeed.
         case .starting where bootFailure?.kind == .replacedDisk: problemOfFailedStart
         case .starting(let why):
-            problemOfRefusedStart
+            problemOfRefusedStart ?? problemOfDamagedIndex
                 ?? (failure == .unfinishedStart
                     ? problemOfUnfinishedStart(why) : problemOfStop(why))
         case .refused(let why): problemOfRefusal(why)
@@ -59,6 +59,23 @@ struct UnseenBroker {
         "keep the broker stopped, and move the folder \(options.disk.brokerFolder) to another place. Muster then starts "
             + "it empty, and it copies its quorum queues from the others. If it had the only copy of a queue, such as a "
             + "classic one, Muster reports that and waits for you"
+    }
+
+    /// A full disk can leave half an entry in the index. The broker's other queues need not suffer from that.
+    private var problemOfDamagedIndex: NodeProblem? {
+        guard let place = options.disk.log.folderOfDamagedIndex else { return nil }
+        let folder = "\(options.disk.brokerFolder)/\(place)"
+        // The file is gone when a person has moved the folder.
+        guard let note = try? LocalFile.read(folder + "/.queue_name", max: 4096),
+            let names = String(decoding: note, as: UTF8.self).firstMatch(
+                of: /VHOST: (.*)\nQUEUE: (.*)/)
+        else { return nil }
+        return NodeProblem(
+            .serverDown,
+            "RabbitMQ cannot start, because the index of the classic queue \(names.2) in the virtual host \(names.1) is damaged",
+            advice:
+                "to give up the messages of that queue, stop the broker, move only the folder \(folder) out of the data directory, "
+                + "and start the broker. All other queues keep their messages")
     }
 
     /// For a stopped broker whose folder has only remains of its data.
