@@ -259,14 +259,6 @@ struct PermitTests {
         #expect(world.ask(.release(node: one)) == nil)
         #expect(world.ask(.release(node: one))?.code == .wrongPermit)
         #expect(world.permits(of: 1).count == 1)
-    }
-
-    @Test mutating func `a release after the own permit has ended leaves that of another`() {
-        #expect(world.askToStop(1) == nil)
-        world.restart(1)
-        #expect(staysHeld() == false)
-        #expect(world.askToStop(1, by: "bob") == nil)
-        #expect(world.ask(.release(node: one))?.code == .wrongPermit)
         let bobs = world.permits(of: 1).first?.id
         #expect(world.ask(.release(node: one)) { $0.permit = bobs } == nil)
         #expect(world.permits(of: 1).isEmpty)

@@ -96,7 +96,6 @@ package struct MaintenanceHolds: RuleComponent {
         guard let end = nodeState.lastPermitEnd, end.why != .renewed else { return false }
         // Its owner may repeat a release, or may not know that the permit has ended by itself.
         return end.at > other.interval.since
-            || end.why != .request && now - end.at < Interval.lengthDefault
     }
 
     /// Pauses all automation.
