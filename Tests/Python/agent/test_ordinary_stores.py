@@ -143,7 +143,10 @@ class Servers:
 
     def assert_nothing_is_lost(self):
         acknowledged = set(self.acknowledged)
-        self.assertEqual(len(acknowledged - self.ask(self.engine.read)), 0)
+        if missing := acknowledged - self.ask(self.engine.read):
+            # The second read only tells a lost write from a stale answer.
+            still = missing - self.ask(self.engine.read)
+            self.fail(f"{len(missing)} of {len(acknowledged)} writes are missing, such as {sorted(missing)[:5]}; a second read misses {len(still)}")
 
     def muster(self, *words, code=0):
         done = subprocess.run([MUSTER, *words], env=self.environment, capture_output=True, text=True, check=False)
