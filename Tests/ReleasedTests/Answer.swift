@@ -62,10 +62,11 @@ struct Answer {
         case let list as [Any]: return try list.map { try reduced($0, name: "") }
         case let text as String where texts.contains(name): return text.isEmpty ? "" : "…"
         // The name of the folder differs in every run.
-        case let text as String where text.contains("/muster-released-"):
+        case let text as String
+        where text.utf8.contains(UInt8(ascii: "/")) && text.contains("/muster-released-"):
             return "…/" + (text.split(separator: "/").last ?? "")
         // A hash is identified by its first characters.
-        case let text as String where text.count == 64 && text.allSatisfy(\.isHexDigit):
+        case let text as String where text.utf8.count == 64 && text.allSatisfy(\.isHexDigit):
             return String(text.prefix(8))
         default: return value
         }
@@ -175,6 +176,7 @@ struct Answer {
         _ value: Any, _ earlier: Any, at place: String, _ found: inout [String]
     ) {
         switch (value, earlier) {
+        case (let value as String, let earlier as String) where value == earlier: return
         case (let value as [String: Any], let earlier as [String: Any]):
             for (name, member) in earlier.sorted(by: { $0.key < $1.key }) {
                 guard let now = value[name] else {
