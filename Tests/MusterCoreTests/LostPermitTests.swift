@@ -67,7 +67,6 @@ struct LostPermitTests {
     @Test mutating func `the end of a permit from the backup does not hide a lost one`() throws {
         _ = try permit()
         let known = try lostPermit()
-        world.state.restoredAt = world.state.at
         #expect(world.ask(.release(node: one)) == nil)
         #expect(try report(known).count == 1)
     }
@@ -91,11 +90,37 @@ struct LostPermitTests {
         #expect(world.permits(of: 1).map(\.id) == [bobs.id])
     }
 
-    @Test mutating func `another member speaks for the node only after a restore`() throws {
+    @Test mutating func `another member speaks for the node, but a stranger does not`() throws {
         let known = try lostPermit()
-        #expect(try report(known, by: 2).isEmpty)
-        world.state.restoredAt = world.state.at
-        #expect(try report(known, by: 2).count == 1)
+        var stranger = try #require(world.state.nodes[one])
+        stranger.identity.node = VotingGroup.name(9)
+        world.state.nodes[stranger.identity.node] = stranger
+        _ = try report(known, by: 9)
+        #expect(world.permits(of: 1).isEmpty)
+        _ = try report(known, by: 2)
+        #expect(world.permits(of: 1).map(\.id) == [known.id])
+    }
+
+    @Test mutating func `a lost extension counts after the expiry that the backup has`() throws {
+        var known = try permit()
+        world.apply([.node(.released(one, why: .expired, permit: known.id))])
+        known.until = known.until + .seconds(60)
+        _ = try report(known)
+        #expect(world.permits(of: 1).map(\.interval.until) == [known.until])
+    }
+
+    @Test mutating func `a request that waits in the backup gets no second permit`() throws {
+        world[1].reports = false
+        let id = world.send(.holdUntilFinished(node: one, lasting: .seconds(600)))
+        let backup = (world.state, world.evidence)
+        world[1].reports = true
+        world.pass(seconds: 2)
+        let known = KnownPermit(try #require(world.permits(of: 1).last), of: one)
+        (world.state, world.evidence) = backup
+        _ = try report(known)
+        world.pass(seconds: 5)
+        #expect(world.outcome(of: id) == .completed)
+        #expect(world.permits(of: 1).map(\.id) == [id])
     }
 
     @Test(arguments: [Duration.zero, Interval.lengthMax * 2])

@@ -264,6 +264,43 @@ struct PermitTests {
         #expect(world.permits(of: 1).isEmpty)
     }
 
+    @Test mutating func `a release after the own permit has ended leaves that of another`() {
+        #expect(world.askToStop(1) == nil)
+        world.restart(1)
+        #expect(staysHeld() == false)
+        #expect(world.askToStop(1, by: "bob") == nil)
+        #expect(world.ask(.release(node: one))?.code == .wrongPermit)
+        // Carl has had nothing here, so he can only mean Bob's permit.
+        #expect(world.ask(.release(node: one), by: "carl") == nil)
+        #expect(world.permits(of: 1).isEmpty)
+    }
+
+    @Test mutating func `a release after the own hold has expired leaves the permit of another`() {
+        world.state.policy = Policy()
+        #expect(world.ask(.hold(node: one, lasting: .seconds(2))) == nil)
+        world.pass(seconds: 5)
+        #expect(world.askToStop(1, by: "bob") == nil)
+        #expect(world.ask(.release(node: one))?.code == .wrongPermit)
+    }
+
+    @Test mutating func `the repeated end of a drain leaves the permit of another`() {
+        #expect(world.askToStop(1, by: "bob") == nil)
+        world.state.nodes.update(one) { $0.drained = .zero }
+        world.pass()
+        #expect(world.ask(.release(node: one)) == nil)
+        #expect(world.ask(.release(node: one))?.code == .wrongPermit)
+    }
+
+    @Test mutating func `many later permits do not hide the end of the own one`() {
+        for owner in ["ann"] + Array(repeating: "bob", count: EndedHolds.countMax) {
+            #expect(world.askToStop(1, by: owner) == nil)
+            #expect(world.ask(.release(node: one), by: owner) == nil)
+        }
+        #expect(world.state.nodes[one]?.endedHolds.all.count == EndedHolds.countMax)
+        #expect(world.askToStop(1, by: "bob") == nil)
+        #expect(world.ask(.release(node: one))?.code == .wrongPermit)
+    }
+
     @Test mutating func `the end of a drain leaves the permit of somebody else`() {
         #expect(world.askToStop(1, by: "bob") == nil)
         world.state.nodes.update(one) { $0.drained = .zero }

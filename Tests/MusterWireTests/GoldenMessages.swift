@@ -281,6 +281,12 @@ enum GoldenMessages {
                 state: Sample.partialFailureState)
         ),
         (
+            "snapshot.endedHold",
+            Snapshot(
+                journalOffset: Offset(1), headOffset: nil, foldVersion: 1,
+                state: Sample.endedHoldState)
+        ),
+        (
             "snapshot.arrival",
             Snapshot(
                 journalOffset: Offset(1), headOffset: nil, foldVersion: 1,

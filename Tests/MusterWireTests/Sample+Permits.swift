@@ -101,6 +101,14 @@ extension Sample {
         ]
     }()
 
+    static let endedHoldState: ClusterState = {
+        var state = permitState
+        let (permit, end) = (permitGrant.permit, Permit.End(at: time(1), why: .back))
+        state.nodes[n1]?.endedHolds.append(
+            .init(permit: permit.id, owner: permit.interval.principal, end: end))
+        return state
+    }()
+
     static let permitState: ClusterState = {
         var state = ClusterState(id: cluster, genesis: hash(1))
         var node = NodeState(upLeast, at: time(1))

@@ -23,7 +23,7 @@ package struct Projection {
     package var clusters: [ClusterState] { reader.sorted.map(\.state) }
 
     /// The version of the fold. Snapshots of other versions are ignored.
-    package static let foldVersion: UInt32 = 16
+    package static let foldVersion: UInt32 = 17
 
     /// Reads the next records of a journal partition.
     ///

@@ -28,16 +28,12 @@ package struct LostPermits: RuleComponent {
         }
     }
 
-    /// A permit keeps Muster from removing its node. So a member speaks for another node only about the
-    /// time before a restore.
+    /// Every member is believed, because the node's own agent may have been down at the grant. An invented
+    /// permit can only hold up other work.
     private func isCredible(_ known: KnownPermit, from reporter: NodeID) -> Bool {
         guard now < known.until, known.until <= min(known.since, now) + Interval.lengthMax
         else { return false }
-        return known.node == reporter || cluster.isMember(reporter) && predatesRestore(known)
-    }
-
-    private func predatesRestore(_ known: KnownPermit) -> Bool {
-        cluster.restoredAt.map { known.since < $0 } ?? false
+        return known.node == reporter || cluster.isMember(reporter)
     }
 
     /// Nil if the journal has the permit, or its end.
@@ -52,7 +48,7 @@ package struct LostPermits: RuleComponent {
             permit.interval.until = until
             return .permitChanged(known.node, permit, why: .extended)
         }
-        if hasEnded(known, of: nodeState, reporter: report.observer.node) { return nil }
+        if hasEnded(known, of: nodeState) { return nil }
         let reason =
             "the journal had lost this permit, and the agent of \(report.observer.node) remembers it"
         let interval = Interval(
@@ -64,20 +60,12 @@ package struct LostPermits: RuleComponent {
         return .stopAllowed(known.node, grant: grant)
     }
 
-    /// Whether the journal has had the permit.
-    ///
-    /// The state keeps only the latest requests. For older ones, a later end of any permit of the node shows
-    /// that. But a permit from an old copy of the journal can end later too: by expiry, or after a restore.
-    private func hasEnded(_ known: KnownPermit, of nodeState: NodeState, reporter: NodeID) -> Bool {
-        if cluster.requests.contains(RequestRecord(id: known.id, outcome: .completed)) {
-            return true
+    /// Whether the journal has the end of the permit. An expiry before `known.until` is no end: it shows
+    /// that an extension was lost.
+    private func hasEnded(_ known: KnownPermit, of nodeState: NodeState) -> Bool {
+        if let ended = nodeState.endedHolds.all.last(where: { $0.permit == known.id }) {
+            return ended.end.why != .expired
         }
-        guard let end = nodeState.lastPermitEnd, end.at >= known.since, end.why != .expired
-        else { return false }
-        guard let restore = cluster.restoredAt, known.since < restore, end.at >= restore else {
-            return true
-        }
-        // An agent that has started since the restore has already reported what that had lost.
-        return nodes[reporter].map { $0.started >= restore } ?? false
+        return cluster.requests.contains(RequestRecord(id: known.id, outcome: .completed))
     }
 }

@@ -83,19 +83,26 @@ package struct MaintenanceHolds: RuleComponent {
         }
         let own = all.filter { $0.interval.principal == request.principal }
         if besideHoldOrDrain || !own.isEmpty { return own }
-        if mayMeanVanishedPermit(of: nodeState, insteadOf: oldest) {
+        if mayMeanEndedHold(request, of: nodeState, insteadOf: oldest) {
             let owner = oldest.interval.principal.text
             throw RefusalError(.anothersPermit(nodeState.identity.node, 1, owner))
         }
         return all
     }
 
-    /// Whether somebody may still believe to have a permit that has ended, or that a restore has lost.
-    private func mayMeanVanishedPermit(of nodeState: NodeState, insteadOf other: Permit) -> Bool {
-        if let restore = cluster.restoredAt, now - restore < Interval.lengthMax { return true }
-        guard let end = nodeState.lastPermitEnd, end.why != .renewed else { return false }
-        // Its owner may repeat a release, or may not know that the permit has ended by itself.
-        return end.at > other.interval.since
+    /// Whether a release may be meant for a hold, permit or drain that is gone. Its sender may repeat the
+    /// release, or may not know that their own hold has ended.
+    private func mayMeanEndedHold(
+        _ request: Request, of nodeState: NodeState, insteadOf other: Permit
+    ) -> Bool {
+        let ended = nodeState.endedHolds.recent(at: now)
+        let wasRestoredLately = cluster.restoredAt.map { now - $0 < Interval.lengthMax } ?? false
+        let mayLackAnEnd = wasRestoredLately || ended.count == EndedHolds.countMax
+        return mayLackAnEnd
+            || ended.contains {
+                $0.owner == request.principal
+                    || $0.end.why != .renewed && $0.end.at > other.interval.since
+            }
     }
 
     /// Pauses all automation.

@@ -38,7 +38,9 @@ package struct PermitRequest: RuleComponent {
             interval: try MaintenanceHolds(situation).validatedInterval(of: length, for: request),
             ending: ending)
         (permit.granted, permit.sender) = (cluster.head.sequence.next, request.sender)
-        let renewedPermit = ending == .back ? permits.first(where: isRenewalOf) : nil
+        let renewedPermit =
+            permits.first(where: wasGrantedForThisRequest)
+            ?? (ending == .back ? permits.first(where: isRenewalOf) : nil)
         if renewedPermit == nil, permits.count >= Permits.countMax {
             try throwIfRefused(automation.refusalIfHeld(node))
         }
@@ -48,6 +50,11 @@ package struct PermitRequest: RuleComponent {
             .node(.stopAllowed(node, grant: grant))
         ]
             + eventsTransferringLeaderships
+    }
+
+    /// A request may still wait in a backup, while an agent brings its permit back (rule 7.14).
+    private func wasGrantedForThisRequest(_ permit: Permit) -> Bool {
+        permit.id == request.id && permit.interval.principal == request.principal
     }
 
     /// Whether this request is a retry of the request that obtained `permit`, and the permit is

@@ -244,7 +244,8 @@ class KeptTests(unittest.TestCase):
         self.assertIsNone(refusal("e9", "waiting"))
         self.assertIn("unknownNode", refusal("--help"))
         self.assertIn("Kubernetes answers 500", refusal("e1", operation="CREATE", subResource="eviction", oldObject=None))
-        self.log.muster("release", "e1", *WAIT)
+        # The recipe has had a permit of e1 under the default name, so a release under that name may mean it.
+        self.log.muster("release", "e1", "--as", "carl", *WAIT)
         wait_for("the gate has seen that", lambda: not refusal("e2", dryRun=True))
         self.log.kill(self.manager)
         wait_for("nothing is allowed without a manager", lambda: "no manager" in refusal("e1"))

@@ -8,6 +8,7 @@ extension ClusterState {
             ($0.repetition, $0.failedCopies, $0.failedLeads) = (nil, nil, nil)
             ($0.wasInDeletedGroup, $0.arrivedBytes) = (false, 0)
             ($0.spaceJump, $0.vacatedSpace, $0.onsets) = (nil, nil, nil)
+            $0.endedHolds = EndedHolds()
         }
         state.groups.updateAll {
             ($0.repetition, $0.disputedSince, $0.givenLeadership) = (nil, nil, nil)

@@ -107,6 +107,11 @@ extension NodeState {
         _modify { yield &fields.own.value.lastPermitEnd }
     }
 
+    package var endedHolds: EndedHolds {
+        get { fields.shared.value.endedHolds }
+        _modify { yield &fields.own.value.endedHolds }
+    }
+
     package var lastCopies: LastCopies? {
         get { fields.shared.value.lastCopies }
         _modify { yield &fields.own.value.lastCopies }

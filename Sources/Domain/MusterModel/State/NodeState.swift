@@ -39,6 +39,7 @@ package struct NodeState: Hashable, Sendable {
         @Boxed var permits: Permits?
         /// Nil if none of its permits has ended yet.
         @Boxed var lastPermitEnd: Permit.End?
+        var endedHolds = EndedHolds()
         /// Nil if none of its last copies was ever missing or given up.
         @Boxed var lastCopies: LastCopies?
         /// Nil if no command has corrected its address.

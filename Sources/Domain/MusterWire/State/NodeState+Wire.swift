@@ -59,6 +59,9 @@ extension NodeState: WireKeyed, WireMapValue {
         try field(
             "arrivedBytes", &arrivedBytes, since: 16, default: 0,
             "The bytes of the moves to it that have ended since its last report of space.")
+        try field(
+            "endedHolds", &endedHolds.all, since: 21, default: [],
+            "Its holds, permits and drains that have ended lately, oldest first.")
     }
 
     private mutating func visitPermits<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {

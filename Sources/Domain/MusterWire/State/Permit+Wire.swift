@@ -46,6 +46,16 @@ extension Permit.End: WireObject {
     }
 }
 
+extension EndedHolds.Entry: WireObject {
+    package static var zero: Self { Self(permit: nil, owner: nil, end: .zero) }
+
+    package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field("permit", &permit, "The id of the permit; absent for a hold or a drain.")
+        try field("owner", &owner, "Who had it; absent for a drain.")
+        try field("end", &end, "Its end.")
+    }
+}
+
 extension Permits: WireObject {
     package static var zero: Self { Self() }
 

@@ -90,7 +90,8 @@ extension RequestCommands {
         discussion: """
             Without --permit, this ends the hold and the drain of the node, and your own permits. If \
             there are none of these, it ends the permits of other people. Muster then lets other nodes \
-            stop, so make sure that nobody is still going to stop this one.
+            stop, so make sure that nobody is still going to stop this one. If you may mean a hold or \
+            a permit that has already ended, the command refuses, and asks for --permit.
             """,
         examples: [
             .init("release n3 --reason done", "end the hold of n3, and your permits for it"),

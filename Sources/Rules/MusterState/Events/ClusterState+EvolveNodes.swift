@@ -74,7 +74,7 @@ extension ClusterState {
         (new.ordinaryHold, new.permits) = (old.ordinaryHold, old.permits)
         (new.lastPermitEnd, new.plannedStop) = (old.lastPermitEnd, old.plannedStop)
         (new.isAdmitted, new.wasInDeletedGroup) = (old.isAdmitted, old.wasInDeletedGroup)
-        new.drained = old.drained
+        (new.drained, new.endedHolds) = (old.drained, old.endedHolds)
         new.flaps = old.flaps
         if old.liveness == .suspect && !old.stopAnnounced {
             new.flaps.add(FlapScore.suspected, at: at)

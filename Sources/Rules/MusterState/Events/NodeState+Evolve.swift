@@ -71,11 +71,15 @@ extension NodeState {
             permits?.watchedSince = now
         case .permitChanged(_, let permit, _): permits?.replace(permit.id, with: permit)
         case .released(_, let why, let id?):
-            lastPermitEnd = Permit.End(at: now, why: why)
+            let end = Permit.End(at: now, why: why)
+            lastPermitEnd = end
+            endedHolds.append(.init(permit: id, owner: permits?[id]?.interval.principal, end: end))
             permits?.replace(id, with: nil)
             if why != .back { permits?.noteDeparture(at: now) }
             if permits?.all.isEmpty == true { permits = nil }
         case .released(_, let why, nil):
+            let end = Permit.End(at: now, why: why)
+            endedHolds.append(.init(permit: nil, owner: ordinaryHold?.principal, end: end))
             ordinaryHold = nil
             permits?.noteDeparture(at: now)
             if why == .request { drained = nil }
