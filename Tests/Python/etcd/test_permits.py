@@ -7,6 +7,7 @@ import contextlib
 import os
 import pathlib
 import signal
+import subprocess
 import sys
 import time
 import unittest
@@ -103,6 +104,17 @@ class PermitTests(unittest.TestCase):
     def test_a_permit_still_counts_after_the_restore_of_an_older_backup(self):
         backup = str(self.muster.folder / "muster.backup")
         self.muster.run("backup", backup)
+        self.lose_log_with_a_permit()
+        self.muster.run("restore", backup)
+        self.assert_permit_returns()
+
+    def test_a_permit_still_counts_when_a_manager_starts_on_an_older_copy_of_the_file(self):
+        file = self.muster.environment["MUSTER_LOG"].removeprefix("sqlite:")
+        subprocess.run(["sqlite3", "-cmd", ".timeout 60000", file, f".backup {self.muster.folder}/restored.db"], check=True)
+        self.lose_log_with_a_permit()
+        self.assert_permit_returns()
+
+    def lose_log_with_a_permit(self):
         # Only the other agents learn of this permit.
         self.muster.agents[self.one].terminate()
         self.muster.agents[self.one].wait()
@@ -112,9 +124,9 @@ class PermitTests(unittest.TestCase):
         for process in self.muster.processes:
             process.kill()
             process.wait()
-
         self.muster.environment["MUSTER_LOG"] = f"sqlite:{self.muster.folder}/restored.db"
-        self.muster.run("restore", backup)
+
+    def assert_permit_returns(self):
         self.muster.start("manager", [test_etcd.MUSTER, "manager"])
         starts = {name: self.muster.ask("node", name)["start"] for name in self.servers}
         for server in self.etcd.servers:

@@ -206,7 +206,7 @@ package struct AgentLoop: Sendable {
                     brokerTime: time, isAgentStopping: isStopping, &outbox, &effects)
             }
             if ownRecord != nil { permitMemory.noteChanges(by: identity, &outbox, &effects) }
-            permitMemory.repeatIfDue(by: identity, now: now, &outbox)
+            permitMemory.repeatIfDue(by: identity, now: now, &outbox, &effects)
             if heartbeatDue.map({ now >= $0 }) ?? true { sendHeartbeat() }
         }
         advanceShutdown()
@@ -226,8 +226,10 @@ package struct AgentLoop: Sendable {
         var heartbeat = Heartbeat(identity: identity, boot: boot, copies: copies)
         heartbeat.serverStart = lastObservation?.serverStart
         heartbeat.answersQuestions = true
-        // The manager must get the inventory of an observation before the answer that rests on it.
-        if !outbox.contains(.inventory) { heartbeat.answer = stopAnswers.answer(now: now) }
+        // A permit follows from the answer, so the manager must first get what may speak against it.
+        if !outbox.contains(.inventory), !outbox.contains(.permits) {
+            heartbeat.answer = stopAnswers.answer(now: now)
+        }
         evidenceSender.sendHeartbeat(heartbeat, now: now, &effects)
     }
 
@@ -246,6 +248,7 @@ package struct AgentLoop: Sendable {
     }
 
     private mutating func finishNote(_ token: UInt64, failure: String?) {
+        permitMemory.finishNote(token, failure: failure, &effects)
         guard let id = commands.finishNote(token, failure: failure, &outbox, &effects),
             let command = commands.start(
                 id, on: identity, observation: lastObservation, brokerTime: brokerClock.latest(now),
@@ -275,7 +278,7 @@ package struct AgentLoop: Sendable {
     private mutating func handleAcknowledgement(_ token: UInt64, appendedAt time: Timestamp) {
         effects.logIfChanged("log", .warning, "")
         if let sentAt = evidenceSender.finishAppend(token, isAcknowledged: true) {
-            // The log answers again, and the manager may rely on this node as soon as it hears it.
+            // The log answers again, and the reports about groups wait for the permits.
             if outbox.contains(.permits) { outbox.endBackoff() }
             return brokerClock.note(time, sent: sentAt)
         }
@@ -289,7 +292,8 @@ package struct AgentLoop: Sendable {
         case .groupReport(let state): groupReporter.acknowledge(state, at: index, now: now, &outbox)
         case .commandOutcome(let id):
             commands.outcomeWasAcknowledged(id, brokerTime: brokerClock.latest(now), &effects)
-        case .groupList, .permits, .problems, .space, .inventory, .other: break
+        case .permits: if ownRecord?.question != nil { heartbeatDue = now }
+        case .groupList, .problems, .space, .inventory, .other: break
         }
     }
 
@@ -310,7 +314,7 @@ package struct AgentLoop: Sendable {
         case _ where error.isTransient:
             effects.logIfChanged(
                 "log", .warning, "the log does not answer; the agent tries again: \(error)")
-            permitMemory.noteFailedAppend()
+            permitMemory.reportFirst(by: identity, &outbox)
             if let index { retryUnlessOutdated(at: index) }
         // Nothing can be appended until a person helps.
         default: return halt(.log(error))
@@ -410,7 +414,7 @@ package struct AgentLoop: Sendable {
             phase = .announcing
             expectsNoData = observation.isBasedOnDiskFiles && observation.engine == nil
             announcer.announce(identity, observation, &outbox)
-            permitMemory.reportAtStart(by: identity, &outbox)
+            permitMemory.reportFirst(by: identity, &outbox)
         } else if isAnnouncementOverridden {
             announcer.repeatAnnouncement(identity, observation, &outbox)
         } else if let before {
@@ -428,7 +432,7 @@ package struct AgentLoop: Sendable {
             reportInventory(observation, ownRecord: record)
             repeatWhatManagerLacks(observation, ownRecord: record)
         }
-        if observation.groups.isEmpty { return }
+        if observation.groups.isEmpty || outbox.contains(.permits) { return }
         let unchanged = groupReporter.reportChanges(
             in: observation.groups, by: identity, now: now, &outbox)
         evidenceSender.sendReports(about: unchanged, by: identity, now: now, &effects)
@@ -543,7 +547,10 @@ package struct AgentLoop: Sendable {
         guard members.update(with: record) else { return }
         permitMemory.see(record)
         guard record.node == identity.node else { return }
-        if record.question != nil, record.question != asked { observationDue = now }
+        if record.question != nil, record.question != asked {
+            observationDue = now
+            permitMemory.reportFirst(by: identity, &outbox)
+        }
         identityCheck.noteRecord(record, now: now)
         if identityCheck.wasCurrent, isSupersededByLaterStart { return haltForNewerProcess(record) }
         // A record from before the announcement is about the node's previous store.

@@ -12,7 +12,7 @@ internal import MusterWire
 /// Invariants:
 /// - A fact is in flight at most once at a time. Sending a fact again is harmless.
 /// - The list of the node's groups and the permits are acknowledged before `nodeUp` is sent, and the
-///   first `nodeUp` before all other facts except the node's problems.
+///   first `nodeUp` before all other facts except the node's problems. Reports about groups also wait for the permits.
 ///
 /// Example: a node with thousands of groups adds two parts of its list, `nodeUp`, and its disk
 /// space. `send` appends the two parts. After both acknowledgements `send` appends `nodeUp`, and
@@ -121,7 +121,7 @@ package struct FactOutbox: Sendable {
         case .groupList, .permits, .problems: return true
         case .nodeUp: return !contains(.groupList) && !contains(.permits)
         // A manager ignores reports about groups that the node does not list.
-        case .groupReport: return isNodeAnnounced && !containsAnnouncement
+        case .groupReport: return isNodeAnnounced && !containsAnnouncement && !contains(.permits)
         case .commandOutcome, .space, .inventory, .other: return isNodeAnnounced
         }
     }

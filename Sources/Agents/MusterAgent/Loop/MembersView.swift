@@ -2,7 +2,8 @@ package import MusterModel
 package import MusterWire
 
 /// What the manager has published about the cluster: the newest record of each node in the topic
-/// `members`. Records may arrive out of order; the record with the highest sequence number counts.
+/// `members`. Records may arrive out of order; the record of the latest decision counts. Its time comes
+/// before its sequence number, because an older copy of the log uses the numbers again.
 package struct MembersView: Sendable {
     private(set) var records = SortedMap<NodeID, MemberRecord>()
     /// The disks that may have left their groups without a proof by Muster. Records stop telling that when
@@ -15,7 +16,11 @@ package struct MembersView: Sendable {
 
     /// - Returns: false if a newer record of the node is already known.
     package mutating func update(with record: MemberRecord) -> Bool {
-        if let known = records[record.node], known.sequence > record.sequence { return false }
+        if let known = records[record.node],
+            (known.at, known.sequence) > (record.at, record.sequence)
+        {
+            return false
+        }
         noteRemoval(in: record)
         records[record.node] = record
         return true

@@ -1,17 +1,25 @@
 internal import MusterModel
+internal import MusterRuntime
 internal import MusterWire
 
 /// Which permits may the journal have lost (rule 7.14)? The manager decides whether it has.
 ///
-/// | what happens to the log | what the agent reports |
+/// An agent may not notice that an older copy of the log is put back, and the agent of a permit's node may
+/// be down. So every agent reports all permits of the cluster:
+///
+/// | when | what waits until the log has the report |
 /// |---|---|
-/// | It is restored, so the agent begins a new start. | all permits that it has noted on its disk, because the agents of their nodes may have missed them |
-/// | An older copy is put back, which the agent may not notice. | the permits of its own node: regularly, after a failed append, and when they vanish |
+/// | at its start | the announcement |
+/// | after a failed append, a new question about a stop, and the end of a permit | reports about groups, and the answer |
+/// | every five seconds | nothing |
 struct PermitMemory: Sendable {
-    /// The permits on the disk.
+    /// The permits that are on the disk, or on their way to it.
     private var noted: [KnownPermit]
     /// The permits in the members view.
     private var seen = SortedMap<NodeID, [KnownPermit]>()
+    /// The token of the newest note.
+    private var lastNote: UInt64?
+    private var hasLastNoteFailed = false
     private var nextRepetition = Duration.zero
 
     private static let repeatInterval = Duration.seconds(5)
@@ -20,21 +28,22 @@ struct PermitMemory: Sendable {
 
     init(_ memory: AgentMemory) { noted = memory.permits }
 
-    /// Reports the noted permits before the announcement, so that no proof relies on their nodes in between.
-    /// A backup may not know this node at all, so its own permits are repeated after the announcement.
-    func reportAtStart(by identity: NodeIdentity, _ outbox: inout FactOutbox) {
+    /// Reports the permits before anything of this agent on which a proof could rest.
+    func reportFirst(by identity: NodeIdentity, _ outbox: inout FactOutbox) {
         report(noted, by: identity, as: .permits, &outbox)
-        report(ownPermits(identity), by: identity, as: .other, &outbox)
     }
 
-    mutating func repeatIfDue(by identity: NodeIdentity, now: Duration, _ outbox: inout FactOutbox)
-    {
+    /// Repeats the report, and a note that has failed. The first repetition follows the announcement,
+    /// because a backup may not know this node at all.
+    mutating func repeatIfDue(
+        by identity: NodeIdentity, now: Duration, _ outbox: inout FactOutbox,
+        _ effects: inout AgentEffectBuffer
+    ) {
         if now < nextRepetition { return }
         nextRepetition = now + Self.repeatInterval
-        report(ownPermits(identity), by: identity, as: .permits, &outbox)
+        report(noted, by: identity, as: .other, &outbox)
+        if hasLastNoteFailed { writeNote(&effects) }
     }
-
-    mutating func noteFailedAppend() { nextRepetition = .zero }
 
     mutating func see(_ record: MemberRecord) {
         seen[record.node] = record.permits.isEmpty ? nil : record.permits
@@ -47,14 +56,25 @@ struct PermitMemory: Sendable {
     ) {
         let current = Array(seen.values.joined())
         if current == noted { return }
-        let vanished = ownPermits(identity).filter { !current.contains($0) }
-        report(vanished, by: identity, as: .permits, &outbox)
+        report(noted.filter { !current.contains($0) }, by: identity, as: .permits, &outbox)
         noted = current
-        effects.append(.note(token: effects.nextToken(), .permits(noted)))
+        writeNote(&effects)
     }
 
-    private func ownPermits(_ identity: NodeIdentity) -> [KnownPermit] {
-        noted.filter { $0.node == identity.node }
+    mutating func finishNote(_ token: UInt64, failure: String?, _ effects: inout AgentEffectBuffer)
+    {
+        guard token == lastNote else { return }
+        hasLastNoteFailed = failure != nil
+        effects.logIfChanged(
+            "permits", .error,
+            failure.map { "the permits cannot be noted on the disk; the agent tries again: \($0)" }
+                ?? "")
+    }
+
+    private mutating func writeNote(_ effects: inout AgentEffectBuffer) {
+        let token = effects.nextToken()
+        (lastNote, hasLastNoteFailed) = (token, false)
+        effects.append(.note(token: token, .permits(noted)))
     }
 
     private func report(
