@@ -12,7 +12,7 @@ from collections.abc import Callable
 
 import server
 import service
-from server import DATA, MEMBERS, NODE, STATE
+from server import MEMBERS, NODE, STATE
 from service import Service
 
 # The boot in which the server has last run.
@@ -31,7 +31,7 @@ def review(own: Service, is_listening: bool, is_removed: Callable[[], bool]) -> 
         note_start()
         return [("the hooks would not restart this server after a crash; if a service manager runs it, give them the settings `start` "
                  f"and `stop`; otherwise stop it with a permit, and run {command}")]
-    if is_listening or NODE not in MEMBERS or not any(DATA.glob(own.evidence)):
+    if is_listening or NODE not in MEMBERS or not own.has_data():
         return []
     if not has_crashed(own) and not has_rebooted():
         return [f"the server was stopped, so the hooks leave it alone; to start it, run {command}"]

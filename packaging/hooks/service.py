@@ -50,10 +50,20 @@ class Service:
     stop_codes: tuple[int, ...] = (0, 130, 143)
     # Finds a failed start in the server's output, if that has one of the same codes.
     failed_start: str | None = None
+    # A command of the shell that must also succeed before each start but the first.
+    start_condition: str = "true"
 
     @property
     def program(self) -> list[str]:
         return shlex.split(SETTINGS.get("program", self.usual_program))
+
+    @property
+    def data_check(self) -> str:
+        """A command of the shell that succeeds if a member has the data that it needs to start again."""
+        return f"{{ ls -d {shlex.quote(str(DATA))}/{self.evidence} && ( {self.start_condition} ); }} >/dev/null 2>&1"
+
+    def has_data(self) -> bool:
+        return subprocess.run(["sh", "-c", self.data_check], stdin=subprocess.DEVNULL, check=False).returncode == 0
 
     def start(self) -> None:
         if process():
@@ -75,12 +85,11 @@ class Service:
                 self.write_watcher()
 
     def write_scripts(self) -> None:
-        lock, first, variables, log, pipe, data = (
-            shlex.quote(str(each)) for each in (LOCK, FIRST, VARIABLES, START_LOG, STATE / "pipe", DATA))
+        lock, first, variables, log, pipe = (shlex.quote(str(each)) for each in (LOCK, FIRST, VARIABLES, START_LOG, STATE / "pipe"))
         server.write(RELOAD, f"exec {call_of('reload')}\n")
         server.write(RUN, f"""exec 9>>{lock}
 flock -w 1 9 || exit 0
-rm {first} 2>/dev/null || ls -d {data}/{self.evidence} >/dev/null 2>&1 || {{ echo 'the server has lost its data'; exit 0; }}
+rm {first} 2>/dev/null || {self.data_check} || {{ echo 'the server has lost its data'; exit 0; }}
 echo $$ >{lock}
 {call_of('configure')} || echo 'the server starts with its last settings'
 [ ! -e {variables} ] || . {variables}

@@ -186,6 +186,48 @@ class VolumeTests(Copies, unittest.TestCase):
         self.assertFalse((holder.data / "jetstream").exists())
         return holder, volume
 
+    def test_a_server_without_its_meta_log_starts_only_while_the_others_have_a_leader(self):
+        self.begin()
+        joined, founder = self.spare("n4"), self.founders[-1]
+        self.muster("add", "n4", "--timeout", "5m")
+        self.settle("it has joined")
+
+        def may_start():
+            return subprocess.run([self.hooks / "mayStart", founder.data], capture_output=True, check=False).returncode == 0
+
+        self.assertTrue(may_start())
+        for node in (joined, founder):
+            node.kill()
+            (node.data / "jetstream/$SYS/_js_/_meta_").rename(node.home / "meta")
+        self.assertFalse(may_start())
+        self.assertEqual(self.start("by-unit", ["sh", joined.data / "muster-state/run"]).wait(PATIENCE), 0)
+        for node in (joined, founder):
+            self.agent(node)
+            self.wait_for_status(f"`touch {node.data}/muster-state/start-without-meta-log`")
+        self.assertFalse(may_start())
+        self.assertFalse((joined.data / "jetstream/$SYS/_js_/_meta_").exists())
+
+        permission = founder.data / "muster-state/start-without-meta-log"
+        permission.touch()
+        os.utime(permission, (0, time.time() - 120))
+        self.assertFalse(may_start())
+        permission.touch()
+        self.assertTrue(may_start())
+        # NATS 2.15 elects no leader here with the vote of a server that has no log.
+        (founder.home / "meta").rename(founder.data / "jetstream/$SYS/_js_/_meta_")
+        self.start_founder(founder)
+        wait_for("the hooks start the other server", (joined.data / "jetstream/$SYS/_js_/_meta_").exists)
+        self.settle("both are back")
+        self.assert_nothing_is_lost()
+
+        founder.kill_server()
+        self.assertFalse(permission.exists())
+        shutil.rmtree(founder.data / "jetstream/$SYS/_js_/_meta_")
+        wait_for("the agent allows the start", may_start)
+        self.founders[0].kill()
+        self.wait_for_status(f"`touch {permission}`")
+        self.assertFalse(may_start())
+
     def test_a_volume_that_returns_has_lost_nothing(self):
         holder, volume = self.boot_without_volume()
         holder.kill()
@@ -422,6 +464,42 @@ class LeftoverTests(Copies, unittest.TestCase):
 
 
 class CountTests(Copies, unittest.TestCase):
+    def test_a_replica_with_another_message_does_not_count_until_its_server_is_replaced(self):
+        self.begin()
+        sound, _, odd = self.founders
+
+        def create_with(message):
+            self.ask(lambda client: self.engine.prepare(client, "audit", 3))
+            self.request("audit", message)
+            wait_for("the replica has it", lambda: self.stored(odd, "audit") == 1)
+
+        # NATS diverges only by chance, so the replica gets the files of an earlier stream with the same name.
+        folder = odd.data / "jetstream/APP/streams/audit/msgs"
+        create_with("never acknowledged")
+        saved = shutil.copytree(folder, odd.home / "saved")
+        self.request("$JS.API.STREAM.DELETE.audit")
+        wait_for("NATS deletes the folder", lambda: not folder.exists())
+        create_with("kept")
+        odd.server.terminate()
+        odd.server.wait()
+        shutil.rmtree(folder)
+        saved.rename(folder)
+        self.start_founder(odd)
+        wait_for("the server is back", lambda: self.working(sound, "APP/orders") == 3 and self.stored(odd, "audit") == 1)
+
+        self.assertEqual(self.working(sound, "APP/audit"), 2)
+        self.wait_for_status("APP/audit", "`muster replace n3 --with n3`")
+        self.assertIn("APP/audit", self.permit(sound, code=6))
+        self.permit(odd, "--wait", "--id", "repair")
+        odd.server.terminate()
+        odd.server.wait()
+        self.muster("release", "n3", "--permit", "repair")
+        self.wait_until_allowed("replace", "n3", "--with", "n3")
+        self.muster("replace", "n3", "--with", "n3", "--timeout", "5m")
+        self.settle("the replica is copied again")
+        self.assertIn(b"kept", (folder / "1.blk").read_bytes())
+        self.assert_nothing_is_lost()
+
     def test_zone_tags_that_keep_a_stream_at_two_of_three_are_named(self):
         self.edit_common("jetstream { ", 'jetstream { unique_tag: "zone:", ')
         self.begin(4, [f'server_tags: ["zone:{zone}"]\n' for zone in "aabc"])

@@ -19,6 +19,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "packaging/hooks/nats"))
 
 import assignments
+import divergence
 import leftovers
 import listing
 import memory
@@ -39,10 +40,11 @@ def cluster(server, leader, members, lagging=()):
     return {"name": "main", **({"leader": leader} if leader else {}), **({"replicas": replicas} if replicas else {})}
 
 
-def stream(server, last, first=1, leader="n1", members=SERVERS, wanted=3, consumers=()):
+def stream(server, last, first=1, leader="n1", members=SERVERS, wanted=3, consumers=(), surplus=0, gaps=0):
     return {"name": "orders", "cluster": cluster(server, leader, members), "consumer_detail": list(consumers),
             "config": {"name": "orders", "retention": "limits", "storage": "file", "num_replicas": wanted},
-            "state": {"messages": last - first + 1, "first_seq": first if last else 0, "last_seq": last}}
+            "state": {"messages": last - first + 1 - gaps, "first_seq": first if last else 0, "last_seq": last,
+                      "bytes": 40 * (last - first + 1) + surplus}}
 
 
 def consumer(server, delivered, acknowledged=0, name="reader", members=SERVERS, lagging=()):
@@ -84,6 +86,7 @@ class Observations(unittest.TestCase):
         look = survey.look(with_consumers=True)
         groups = streams.groups_of(peer_id(node), survey, look, memory.positions())
         memory.note_positions(survey, look)
+        divergence.note(look)
         stalls.note(peer_id(node), groups, look)
         return memory.with_missing(groups, survey, look, leftovers.on_server(peer_id(node), survey, look))
 
@@ -118,6 +121,21 @@ class ProofTests(Observations):
     def test_a_copy_counts_when_it_reaches_the_position_of_the_first_look(self):
         looks = ({"n1": stream("n1", last), "n2": stream("n2", last - 5), "n3": stream("n3", last - 500)} for last in (1000, 1100))
         self.assertEqual(self.counting(Servers(*looks)), ["n1", "n2"])
+
+    def test_a_copy_of_another_size_does_not_count_until_it_agrees_or_drops_the_messages(self):
+        for end in (same(20), same(20, first=10) | {"n3": stream("n3", 20, first=9)}):
+            self.assertEqual(self.counting(Servers(same(8) | {"n3": stream("n3", 8, surplus=1)})), ["n1", "n2"])
+            self.observe(Servers(same(8) | {"n3": None}))
+            busy = same(9) | {"n1": stream("n1", 10), "n3": stream("n3", 10, surplus=1)}
+            self.assertNotIn("n3", self.counting(Servers(busy)))
+            self.assertEqual([len(divergence.alarms(peer_id(each))) for each in SERVERS], [0, 0, 1])
+            self.assertEqual(self.counting(Servers(end)), list(SERVERS))
+
+    def test_a_leader_of_another_size_does_not_count(self):
+        self.assertEqual(self.counting(Servers(same(8) | {"n1": stream("n1", 8, surplus=1)})), ["n2", "n3"])
+
+    def test_the_sizes_of_copies_with_gaps_prove_nothing(self):
+        self.assertEqual(self.counting(Servers(same(8, gaps=1) | {"n3": stream("n3", 8, gaps=1, surplus=1)})), list(SERVERS))
 
     def test_a_copy_without_the_first_messages_does_not_count(self):
         self.assertEqual(self.counting(Servers(same(3000) | {"n3": stream("n3", 3000, first=2990)})), ["n1", "n2"])

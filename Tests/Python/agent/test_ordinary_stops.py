@@ -26,6 +26,9 @@ class Stops(Servers):
         leader = self.group()["leader"]
         return [node for node in self.founders if node.name != leader]
 
+    def leads_writes(self, node):
+        return node.name == self.group()["leader"]
+
     def restart_unseen(self, node):
         """Restarts the server between two observations, and waits for the end of its permit."""
         self.assertIn("heldUntil", self.muster("nodes", "-o", "json"))
@@ -119,7 +122,7 @@ class Restarts(Stops):
 class Permits(Stops):
     def test_no_server_may_stop_while_another_one_hangs(self):
         self.begin()
-        hanging, other = self.followers()
+        hanging, other = sorted(self.followers(), key=self.leads_writes)
         hanging.server.send_signal(signal.SIGSTOP)
         self.addCleanup(hanging.server.send_signal, signal.SIGCONT)
         self.permit(other, code=6)
@@ -162,6 +165,10 @@ class NatsStops(Stops):
     def create(self, name, **settings):
         """A stream with one replica. Returns the node that has it."""
         return self.node_of(self.ask(lambda client: self.engine.prepare(client, name, 1, **settings))["cluster"]["leader"])
+
+    def leads_writes(self, node):
+        """If this server hangs, NATS 2.9 can lose a write by itself. See packaging/hooks/nats/divergence.py."""
+        return node is self.node_of(wait_for("the stream has a leader", lambda: self.request("$JS.API.STREAM.INFO.orders")["cluster"].get("leader")))
 
     def node_of(self, server):
         return self.nodes[server.removeprefix("old-").partition("-")[0]]

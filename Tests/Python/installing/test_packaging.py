@@ -125,7 +125,8 @@ class InstallTests(unittest.TestCase):
                 "usr/lib/systemd/system/muster-server@.service", "usr/share/muster/hooks/muster-server.rules",
                 *(f"usr/share/muster/hooks/zookeeper/{name}.py" for name in ("config", "ensemble", "founder", "links", "overlap", "snapshots")),
                 *(f"usr/share/muster/hooks/nats/{name}.py" for name in (
-                    "assignments", "barrier", "config", "leftovers", "listing", "memory", "metalog", "s2", "stalls", "streams", "survey", "syntax")),
+                    "assignments", "barrier", "config", "divergence", "leftovers", "listing", "lostlog", "memory", "metalog", "s2",
+                    "stalls", "streams", "survey", "syntax")),
                 *(f"usr/share/muster/hooks/{engine}/{name}" for engine in ("nats", "zookeeper") for name in (
                     "default", "checkStart", "checkStop", "guardUnit", "mayStart", "client.py", "restart.py", "server.py", "service.py", "units.py")),
                 *(f"usr/share/muster/{path.relative_to(ROOT / 'packaging')}" for engine in ("etcd", "rabbitmq")

@@ -15,6 +15,7 @@ import subprocess
 import tempfile
 import urllib.parse
 
+import lostlog
 import server
 import service
 import syntax
@@ -23,7 +24,7 @@ from server import DATA, MEMBERS, OWN, SETTINGS, STATE, Refusal
 FILE = STATE / "nats.conf"
 # NATS 2.9 ends with code 1 both after SIGTERM and when it cannot start.
 SERVICE = service.Service("jetstream/*/_js_", "nats-server", ["-c", str(FILE)], r"(?:\[ERR\]|\[FTL\]|^nats-server:) (.*)",
-                          stop_codes=(0, 1, 130, 143), failed_start=r"\[FTL\]|^nats-server:")
+                          stop_codes=(0, 1, 130, 143), failed_start=r"\[FTL\]|^nats-server:", start_condition=lostlog.START_CONDITION)
 # The lines that the hooks put before a copy.
 HEADER = re.compile(r"MUSTER_ROUTE: .*\nMUSTER_ROUTES: .*\nMUSTER_DATA: .*\nserver_name: .*\nlisten: .*\n")
 

@@ -3,6 +3,7 @@ import dataclasses
 import pathlib
 import time
 
+import divergence
 import server
 from server import DATA, STATE
 from streams import Group, Positions, without
@@ -108,3 +109,4 @@ def forget() -> None:
     SUSPECTS.unlink(missing_ok=True)
     MEMBER.unlink(missing_ok=True)
     META_GROUP.unlink(missing_ok=True)
+    divergence.NOTE.unlink(missing_ok=True)

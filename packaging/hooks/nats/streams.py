@@ -10,6 +10,7 @@ leader among themselves. They still do not count, because the last known positio
 import dataclasses
 import time
 
+import divergence
 from server import Json
 from survey import Copy, Look, Survey, has_reached_leader, is_in_contact
 
@@ -123,6 +124,9 @@ def groups_of(subject: str, survey: Survey, look: Look, known: Positions) -> dic
                 # A new group elects its first leader within a moment.
                 proofs[proof.key] = Proof(proof.key, subject, survey, later, known)
     groups = {key: proof.group for key, proof in proofs.items()}
+    for key, diverged in divergence.find(look).items():
+        if group := groups.get(key):
+            group.members = {peer: counts and peer not in diverged for peer, counts in group.members.items()}
     require_messages(groups)
     return groups
 

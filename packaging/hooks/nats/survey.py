@@ -28,6 +28,17 @@ def has_reached_leader(follower: Json) -> bool:
     return is_in_contact(follower) and bool(follower["current"])
 
 
+@dataclasses.dataclass(frozen=True, slots=True)
+class Extent:
+    """Consecutive messages of a stream, and their size."""
+    first: int
+    last: int
+    byte_count: int
+
+    def contradicts(self, other: "Extent") -> bool:
+        return (self.first, self.last) == (other.first, other.last) and self.byte_count != other.byte_count
+
+
 @dataclasses.dataclass(slots=True)
 class Copy:
     """What one server has of a stream or of a durable consumer."""
@@ -45,6 +56,10 @@ class Copy:
     first: int | None = None
     # For a consumer: the last delivery up to which all are acknowledged.
     acknowledged: int = 0
+    # For a stream with any retention: the first message, or the next one if it is empty.
+    oldest: int = 0
+    # For a stream that has messages and no gaps. Replicas with gaps may have deleted different messages so far.
+    extent: Extent | None = None
 
 
 # The copies of each server. The key of a copy is ACCOUNT/STREAM or ACCOUNT/STREAM/CONSUMER, with the id of the account.
@@ -60,8 +75,10 @@ def stream_copy(account: Json, detail: Json) -> Copy:
     config, state = detail["config"], detail["state"]
     storage = "memory" if config["storage"] == "memory" else "disk"
     first = state["first_seq"] if state["messages"] else state["last_seq"] + 1
+    is_consecutive = 0 < state["messages"] == state["last_seq"] - first + 1
     return Copy("stream", f"{account['name']}/{detail['name']}", storage, config["num_replicas"], *placement(detail),
-                position=state["last_seq"], first=first if config["retention"] == "limits" else None)
+                position=state["last_seq"], first=first if config["retention"] == "limits" else None,
+                oldest=first, extent=Extent(first, state["last_seq"], state["bytes"]) if is_consecutive else None)
 
 
 def consumer_copy(stream: Copy, detail: Json, server: Json) -> Copy:
