@@ -7,9 +7,10 @@ import Testing
 /// Rule 7.14: an agent reports the permit of another node, in case the journal has lost it.
 struct PermitMemoryTests {
     private var world = AgentWorld()
-    private let permit = KnownPermit(.zero, of: NodeID(unchecked: "n2"))
+    private var permit = KnownPermit(.zero, of: NodeID(unchecked: "n2"))
 
     init() {
+        permit.until = world.broker + .seconds(60)
         world.observation = NodeObservation(
             blank: false, groups: [ComponentSamples.leadership(term: 1)])
         world.begin()
@@ -81,6 +82,19 @@ struct PermitMemoryTests {
         pass(seconds: 1)
         show([], sequence: 3)
         #expect(messages == [.permit])
+    }
+
+    @Test(arguments: [(30, true), (90, false)])
+    mutating func `until it expires, it waits for a node that the backup lacks`(
+        seconds: Int, isReported: Bool
+    ) {
+        show([permit])
+        world.restart()
+        world.begin()
+        showOwnRecord()
+        pass(seconds: seconds)
+        show([])
+        #expect(messages.contains(.permit) == isReported)
     }
 
     @Test mutating func `it is noted when the disk works again`() {

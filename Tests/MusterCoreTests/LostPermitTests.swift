@@ -90,6 +90,15 @@ struct LostPermitTests {
         #expect(world.permits(of: 1).map(\.id) == [bobs.id])
     }
 
+    @Test mutating func `only its owner or its id ends it, because other ends may be lost too`()
+        throws
+    {
+        _ = try report(try lostPermit())
+        #expect(world.ask(.release(node: one), by: "bob")?.code == .wrongPermit)
+        #expect(world.ask(.release(node: one)) == nil)
+        #expect(world.permits(of: 1).isEmpty)
+    }
+
     @Test mutating func `another member speaks for the node, but a stranger does not`() throws {
         let known = try lostPermit()
         var stranger = try #require(world.state.nodes[one])

@@ -14,6 +14,14 @@ package struct LostPermits: RuleComponent {
 
     package init(_ situation: Situation) { self.situation = situation }
 
+    private static let reasonPrefix = "the journal had lost this permit"
+
+    /// Whether the journal is known to have lost decisions about the node that may still matter to somebody.
+    func mayHaveLostHolds(of nodeState: NodeState) -> Bool {
+        if let restore = cluster.restoredAt, now - restore < Interval.lengthMax { return true }
+        return nodeState.holds.contains { $0.reason.hasPrefix(Self.reasonPrefix) }
+    }
+
     /// The events that record the lost permits and extensions in a report.
     package func events(for report: GroupsReport) -> [Event] {
         var permitsByNode = SortedMap<NodeID, SortedMap<RequestID, KnownPermit>>()
@@ -50,7 +58,7 @@ package struct LostPermits: RuleComponent {
         }
         if hasEnded(known, of: nodeState) { return nil }
         let reason =
-            "the journal had lost this permit, and the agent of \(report.observer.node) remembers it"
+            "\(Self.reasonPrefix), and the agent of \(report.observer.node) remembers it"
         let interval = Interval(
             since: now, until: known.until, principal: known.owner, reason: reason)
         var permit = Permit(id: known.id, interval: interval, ending: known.ending)

@@ -96,8 +96,9 @@ package struct MaintenanceHolds: RuleComponent {
         _ request: Request, of nodeState: NodeState, insteadOf other: Permit
     ) -> Bool {
         let ended = nodeState.endedHolds.recent(at: now)
-        let wasRestoredLately = cluster.restoredAt.map { now - $0 < Interval.lengthMax } ?? false
-        let mayLackAnEnd = wasRestoredLately || ended.count == EndedHolds.countMax
+        let mayLackAnEnd =
+            LostPermits(situation).mayHaveLostHolds(of: nodeState)
+            || ended.count == EndedHolds.countMax
         return mayLackAnEnd
             || ended.contains {
                 $0.owner == request.principal

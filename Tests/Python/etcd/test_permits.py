@@ -6,6 +6,7 @@
 import contextlib
 import os
 import pathlib
+import re
 import signal
 import subprocess
 import sys
@@ -113,6 +114,15 @@ class PermitTests(unittest.TestCase):
         subprocess.run(["sqlite3", "-cmd", ".timeout 60000", file, f".backup {self.muster.folder}/restored.db"], check=True)
         self.lose_log_with_a_permit()
         self.assert_permit_returns()
+
+    def test_a_repeated_release_is_refused_with_the_command_that_ends_the_permit_of_another(self):
+        self.assertEqual(self.hold(self.one, "ann", "--until-back", "--wait"), 0)
+        self.muster.run("release", self.one, "--as", "ann")
+        self.assertEqual(self.hold(self.one, "bob", "--until-back", "--wait"), 0)
+        answer = self.muster.run("release", self.one, "--as", "ann", check=False)
+        self.assertEqual((answer.returncode, self.is_held(self.one)), (REFUSED, True))
+        self.muster.run(*re.search(r"`muster\s(release[^`]*)`", answer.stdout + answer.stderr)[1].split(), "--as", "ann")
+        self.assertFalse(self.is_held(self.one))
 
     def lose_log_with_a_permit(self):
         # Only the other agents learn of this permit.

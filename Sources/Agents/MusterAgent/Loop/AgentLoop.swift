@@ -205,7 +205,10 @@ package struct AgentLoop: Sendable {
                 commands.admitWaitingCommands(
                     brokerTime: time, isAgentStopping: isStopping, &outbox, &effects)
             }
-            if ownRecord != nil { permitMemory.noteChanges(by: identity, &outbox, &effects) }
+            if ownRecord != nil {
+                permitMemory.noteChanges(
+                    by: identity, brokerTime: brokerClock.latest(now), &outbox, &effects)
+            }
             permitMemory.repeatIfDue(by: identity, now: now, &outbox, &effects)
             if heartbeatDue.map({ now >= $0 }) ?? true { sendHeartbeat() }
         }

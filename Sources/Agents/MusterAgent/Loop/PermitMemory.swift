@@ -15,7 +15,7 @@ internal import MusterWire
 struct PermitMemory: Sendable {
     /// The permits that are on the disk, or on their way to it.
     private var noted: [KnownPermit]
-    /// The permits in the members view.
+    /// The permits of each node in the members view.
     private var seen = SortedMap<NodeID, [KnownPermit]>()
     /// The token of the newest note.
     private var lastNote: UInt64?
@@ -46,15 +46,20 @@ struct PermitMemory: Sendable {
     }
 
     mutating func see(_ record: MemberRecord) {
-        seen[record.node] = record.permits.isEmpty ? nil : record.permits
+        seen[record.node] = record.permits
     }
 
     /// Notes the permits of the members view on the disk. The view must have the present start, because
     /// an earlier view may come from a backup.
+    ///
+    /// A backup may also lack a node. Its permits stay noted until they expire or the node is announced,
+    /// because the manager can record them only then.
     mutating func noteChanges(
-        by identity: NodeIdentity, _ outbox: inout FactOutbox, _ effects: inout AgentEffectBuffer
+        by identity: NodeIdentity, brokerTime: Timestamp?, _ outbox: inout FactOutbox,
+        _ effects: inout AgentEffectBuffer
     ) {
-        let current = Array(seen.values.joined())
+        let ofUnknownNodes = noted.filter { seen[$0.node] == nil && $0.until > brokerTime ?? .zero }
+        let current = Array(seen.values.joined()) + ofUnknownNodes
         if current == noted { return }
         report(noted.filter { !current.contains($0) }, by: identity, as: .permits, &outbox)
         noted = current

@@ -17,7 +17,16 @@ extension Messages {
         _ refusal: Refusal, _ state: ClusterState, _ evidence: Evidence? = nil
     ) -> String? {
         targetSize(refusal, state) ?? fullDisk(refusal, state, evidence)
-            ?? holds(behind: refusal, state)
+            ?? holds(behind: refusal, state) ?? releasesByID(refusal, state)
+    }
+
+    /// The commands that end the permits of the owner whom the refusal names.
+    private static func releasesByID(_ refusal: Refusal, _ state: ClusterState) -> String? {
+        guard refusal.code == .wrongPermit, let node = refusal.nodes.first else { return nil }
+        let commands = (state.nodes[node]?.permits?.all ?? [])
+            .filter { refusal == .anothersPermit(node, 1, $0.interval.principal.text) }
+            .map { "`\(PermitWords(of: node).release($0, of: state.id))`" }
+        return commands.isEmpty ? nil : "for that, run " + commands.joined(separator: " or ")
     }
 
     /// What to do with a member that has another disk with data. Only a request clears such a disk, and
