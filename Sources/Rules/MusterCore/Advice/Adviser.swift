@@ -147,11 +147,20 @@ struct Adviser: ComponentWithAllocator {
             }
             return replacements.first(where: wouldBeAccepted).map { [$0] } ?? []
         case .storeChanged where refusal.text.isEmpty:
-            return [cluster.adviceToReplaceDisk(of: node)]
+            return [adviceOnLostDisk(of: node)]
                 + (nodes[node]?.blank == false
                     ? adviceToAddVoter(in: DiskDependents(cluster).groupsRelying(on: node)) : [])
         default: return []
         }
+    }
+
+    /// The replacement of the node's disk. If the engine cannot do that (rule 1.8), the node has to leave first.
+    private func adviceOnLostDisk(of node: NodeID) -> Advice {
+        let replacement = cluster.adviceToReplaceDisk(of: node)
+        guard refusal(of: replacement)?.code == .unsupported else { return replacement }
+        return Advice(
+            .remove(node: node),
+            to: "remove \(node.text), whose disk cannot be replaced in its role")
     }
 
     /// Advice for a node that leads a separate group: adopt that group, or forget the node.

@@ -171,7 +171,18 @@ struct GroupSymptoms {
             .leaderUnknown, id,
             .healthUnknown(missingView, silent: isSilenceExplained ? [] : silent),
             nodes: suspects.isEmpty ? voters : suspects, since: health.lastReportTime
-        ).asking(for: down.map(Handwork.startAgent) + idle.map(Handwork.checkServer))
+        ).asking(
+            for: down.map(Handwork.startAgent)
+                + (idle + (silent.isEmpty ? possibleVoters(of: id) : [])).map(Handwork.checkServer))
+    }
+
+    /// The nodes that a command with an unknown outcome may have made voters. An election may need them.
+    private func possibleVoters(of group: GroupID) -> [NodeID] {
+        state.seats.of(group).filter { seat in
+            guard case .inDoubt = seat.step.phase else { return false }
+            return seat.want == .voter && [.learner, .promote].contains(seat.step.name)
+                && !state.isVoter(seat.node, in: group)
+        }.map(\.node)
     }
 
     private func cannotQuestionServer(_ node: NodeID) -> Bool {
