@@ -14,6 +14,8 @@ struct ChangeJudge {
     let incarnation: GroupIncarnation?
     /// When the server of each node last ran in the group.
     let lastWorked: [NodeID: Timestamp]
+    /// The last entry that each disk had while its server ran.
+    let lastEntries: [StoreID: UInt64]
 
     /// How many entries a promoted member may lack: more than clients write during the age of all
     /// observations in its proof.
@@ -120,6 +122,12 @@ struct ChangeJudge {
             !hasItsData || options.hasReturningDisks
         {
             last = max(last, known.match)
+        }
+        // Where the leader tells nothing about its followers, the last known state is the server's own.
+        if options.missing[.match], options.missing[.contactAge], !hasItsData,
+            let worked = lastWorked[node], machines.now - worked <= unnoticedFailureAge
+        {
+            last = max(last, lastEntries[store] ?? 0)
         }
         return model.commit - min(model.commit, last)
     }

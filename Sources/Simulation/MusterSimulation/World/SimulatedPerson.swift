@@ -47,8 +47,7 @@ struct SimulatedPerson {
     /// Does what Muster leaves to people, when nothing else has happened for a while. A person ends the
     /// holds, pauses and drains of people, and otherwise does only what `muster status` says.
     mutating func act() throws {
-        guard min(world.sinceLastDecision, world.now - world.personMemory.actedAt) >= .seconds(4)
-        else { return }
+        guard hasWaitedLongEnough else { return }
         // While a node is damped, requests may be refused again and again.
         if world.personMemory.actions >= 5 && world.isOneDamped { return }
         if changeWithOwnTools() || followAdvice(again: false) || endStandstill()
@@ -60,6 +59,13 @@ struct SimulatedPerson {
             if try carryOut(work) { return }
         }
         _ = followAdvice(again: true)
+    }
+
+    /// Commands that fail again and again leave no pause in the journal, so the person does not wait for one for ever.
+    private var hasWaitedLongEnough: Bool {
+        let isImpatient = world.sinceDawn > world.options.calmAfter + World.patience / 2
+        return world.now - world.personMemory.actedAt >= .seconds(4)
+            && (world.sinceLastDecision >= .seconds(4) || isImpatient)
     }
 
     private mutating func note(_ act: String) -> Bool {

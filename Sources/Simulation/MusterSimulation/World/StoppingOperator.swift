@@ -35,6 +35,8 @@ struct StoppingOperator {
 struct Outages {
     /// When each server last took part in its group.
     var lastWorked: [GroupID: [NodeID: Timestamp]] = [:]
+    /// The last entry that each disk had while its server ran.
+    var lastEntries: [GroupID: [StoreID: UInt64]] = [:]
     /// When something last happened to each node that looks like its operator's stop, and was none.
     var lastDisturbed: [NodeID: Timestamp] = [:]
     /// The permits that somebody has released, or whose node has lost its disk.

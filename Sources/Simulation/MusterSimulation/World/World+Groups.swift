@@ -153,7 +153,8 @@ extension World: SimulatedEngine {
     ) throws(Violation) {
         let judge = ChangeJudge(
             machines: machines, options: options, policy: state.policy ?? Policy(),
-            incarnation: incarnation(of: model.id), lastWorked: outages.lastWorked[model.id] ?? [:])
+            incarnation: incarnation(of: model.id), lastWorked: outages.lastWorked[model.id] ?? [:],
+            lastEntries: outages.lastEntries[model.id] ?? [:])
         if let breach = judge.breach(by: work, proposing: seat, in: model) {
             throw violation(breach.promise, breach.text)
         }

@@ -129,7 +129,10 @@ extension World {
     mutating func noteOutages() {
         if operators.isEmpty, strayed.isEmpty, !options.missing[.contactAge] { return }
         for group in groups.keys {
-            for node in running(group).keys { outages.lastWorked[group, default: [:]][node] = now }
+            for (node, disk) in running(group) {
+                outages.lastWorked[group, default: [:]][node] = now
+                outages.lastEntries[group, default: [:]][disk.store] = disk.last
+            }
         }
         // The agent is all that runs on a spare, so its restart looks like the operator's.
         for node in nodes
