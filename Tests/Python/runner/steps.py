@@ -41,7 +41,8 @@ MIXED_SEEDS = ("--placed --disks --seed 905000010", "--stops --liars --seed 9050
                "--rough --bad-nodes --seed 970500032", "--rough --bad-nodes --weak --seed 970700563", "--rough --weak --seed 970300835",
                "--bad-nodes --weak --seed 970201312", "--rough --weak --seed 971301402", "--rough --bad-nodes --seed 981100896",
                "--bad-nodes --weak --kept 981401024 --seed 981401523 --jobs 2", "--rough --weak --seed 982200362",
-               "--rough --bad-nodes --kept 984022610 --seed 984023280 --jobs 2", "--rough --bad-nodes --weak --seed 984043273")
+               "--rough --bad-nodes --kept 984022610 --seed 984023280 --jobs 2", "--rough --bad-nodes --weak --seed 984043273",
+               "--placed --weak --seed 993061167", "--rough --weak --kept 993021783 --seed 993022987 --jobs 2", "--bad-nodes --weak --seed 993034050")
 # The engines of the random trial, and what each needs.
 TRIED = {"etcd": (), "kafka": ("KAFKA_HOME",), "nats": (), "rabbitmq": (), "zookeeper": ()}
 # The guides with which the four parts of the manual begin.
@@ -149,12 +150,15 @@ def of_every_run() -> list[Step]:
 
 def of_claims() -> list[Step]:
     return [
-        claim("rabbitmq", PYTHON + "rabbitmq/test_rabbitmq.py {muster}"),
+        claim("rabbitmq", PYTHON + "rabbitmq/test_rabbitmq.py {muster} ReleaseTests AdviceTests OptionTests"),
+        # The steps around it mostly wait, and leave it the processor.
+        claim("sweeps", f"{{swift_test}} --experimental-maximum-parallelization-width 4 --filter {SWEEPS}", judge=ran_tests, has_long_form=True),
         claim("trial-etcd", trial("etcd", "1", minutes=1)),
         claim("demo-etcd", PYTHON + "etcd/test_demo.py {muster}"),
         claim("own-store", PYTHON + "agent/test_own_store.py {muster}", without="each_of_ten_mistakes|three_founders"),
         *(guide(name, Level.CI) for name in FIRST_TASKS),
         claim("nats-start", ORDINARY_STORES + " NatsTests -k adds_a_voter"),
+        suite(SIMULATED, Level.CI),
         claim("etcd-agents", PYTHON + "etcd/test_agents.py {muster}"),
         claim("etcd-kept", PYTHON + "etcd/test_kept_etcd.py {muster}"),
         claim("etcd-keeper", PYTHON + "etcd/test_keeper.py {muster}"),
@@ -168,8 +172,6 @@ def of_claims() -> list[Step]:
               "exec {muster} simulate --placed --rough --kept 900405608,900405615 --seed 900405750 --jobs 2'"),
         claim("simulation-disks", f"{{muster}} simulate --disks --kept {DISK_SEEDS} --seed {{seed}} --schedules 16 --jobs 2"),
         claim("simulation-mixed-seeds", "sh -c '" + " && ".join(f"{{muster}} simulate {each}" for each in MIXED_SEEDS) + "'"),
-        suite(SIMULATED, Level.CI),
-        claim("sweeps", f"{{swift_test}} --experimental-maximum-parallelization-width 4 --filter {SWEEPS}", judge=ran_tests, has_long_form=True),
         claim("console", PYTHON + "serving/test_console.py {muster}"),
         claim("https-front", PYTHON + "serving/test_served_front.py {muster}"),
         claim("https-repairs", PYTHON + "serving/test_served_repairs.py {muster}"),
@@ -258,6 +260,7 @@ def of_kafka() -> list[Step]:
 
 def of_rabbitmq() -> list[Step]:
     return [
+        Step("rabbitmq-story", PYTHON + "rabbitmq/test_rabbitmq.py {muster} BrokerTests"),
         Step("rabbitmq-identity", PYTHON + "rabbitmq/test_rabbit_identity.py {muster}", lanes=2, after=WITH_RELEASES),
         Step("demo-rabbitmq", PYTHON + "rabbitmq/test_rabbit_demo.py {muster}", lanes=2),
         Step("rabbitmq-upgrade", versions.launcher("on_conda_rabbitmq.py", "4.1.3 4.2.5", PYTHON + "rabbitmq/test_rabbit_upgrade.py {muster}")),
