@@ -110,7 +110,9 @@ broker lacks a function that the agent needs, `muster status` names it."""),
         Release("2.9.10", "Debian 12", "nats", "nats-server"),
         store("nats", "2.10.27", "Debian 13", *NATS_TESTS),
         store("nats", "2.15.1", "Debian sid", *NATS_TESTS),
-    ], "The lines between 2.10 and 2.15 are not tried. Nor are gateways, leaf nodes and logins with tokens or keys."),
+    ], """\
+Use 2.10.27 or later, because 2.9.10 can [lose a message](guides/nats-reference.md#replicas-with-different-messages).
+The lines between 2.10 and 2.15 are not tried. Nor are gateways, leaf nodes and logins with tokens or keys."""),
     System("ZooKeeper", [
         Release("3.8.0", "Debian 12", "zookeeper", "zookeeper"),
         store("zookeeper", "3.9.3", "Debian 13", *ZOOKEEPER_TESTS),
