@@ -1,7 +1,8 @@
 // Why a permit is not granted, or a request about one is refused.
 
 extension MembershipRule {
-    fileprivate static let owner = Self("7.13", "only its owner can say that a permit is finished")
+    fileprivate static let owner = Self(
+        "7.13", "a permit belongs to its owner, and others can only release it")
 }
 
 extension Refusal {
