@@ -38,9 +38,14 @@ def alarms(folders: Callable[[], list[pathlib.Path]]) -> list[str]:
 
 def unguarded(folders: list[pathlib.Path]) -> list[str]:
     program = pathlib.Path(sys.argv[0]).absolute().with_name("guardUnit")
-    names = {unit["Id"] for unit in of_founder() if is_in_use(unit) and not is_guarded(unit, folders)}
-    return [f"the unit {name} would also start the server without its data, which can lose acknowledged writes; "
-            f"run `{shlex.join([str(program), name, *map(str, folders)])}` as root on this machine" for name in sorted(names)]
+    flaws = {}
+    for unit in filter(is_in_use, of_founder()):
+        if not is_guarded(unit, folders):
+            flaws[unit["Id"]] = "would also start the server without its data"
+        elif has_outdated_guard(unit, program.with_name("mayStart")):
+            flaws[unit["Id"]] = "has an outdated guard and may start the server without a part of its data"
+    return [f"the unit {name} {flaw}, which can lose acknowledged writes; "
+            f"run `{shlex.join([str(program), name, *map(str, folders)])}` as root on this machine" for name, flaw in sorted(flaws.items())]
 
 
 def disabled() -> list[str]:
@@ -60,6 +65,19 @@ def is_guarded(unit: Unit, folders: list[pathlib.Path]) -> bool:
     # systemd prints the arguments without quotes. Each is an absolute path.
     checked = re.split(" (?=/)", call[1]) if call else []
     return set(map(os.path.realpath, folders)) <= set(map(os.path.realpath, checked))
+
+
+def has_outdated_guard(unit: Unit, shipped: pathlib.Path) -> bool:
+    """guardUnit gives the unit a copy of mayStart, which an upgrade of Muster does not renew. An unreadable copy proves nothing."""
+    copy = re.search(r" (/\S+/muster-mayStart) ", unit["ExecCondition"])
+    try:
+        return copy is not None and commands_in(pathlib.Path(copy[1])) != commands_in(shipped)
+    except OSError:
+        return False
+
+
+def commands_in(script: pathlib.Path) -> list[bytes]:
+    return [line for line in map(bytes.strip, script.read_bytes().splitlines()) if line and not line.startswith(b"#")]
 
 
 def of_founder() -> list[Unit]:

@@ -28,6 +28,7 @@ import service
 import stalls
 import streams
 import syntax
+import units
 from survey import Survey, peer_id
 
 SERVERS = ("n1", "n2", "n3")
@@ -309,6 +310,46 @@ class LinkTests(unittest.TestCase):
 
     def test_a_removed_server_reports_nobody(self):
         self.assertEqual(self.unreached("n1", ["n1", "n2"], members=("n2", "n3")), [])
+
+
+class ReleaseTests(unittest.TestCase):
+    def test_a_server_before_2_10_is_advised_to_upgrade(self):
+        for version in ("2.2.0", "2.9.10", "2.9.25-beta.1"):
+            (warning,) = divergence.warnings(version)
+            self.assertIn("2.10.27", warning)
+
+    def test_later_and_unknown_releases_get_no_warning(self):
+        for version in ("2.10.0", "2.10.27", "2.11.0-RC.1", "3.0.0", "", "custom"):
+            self.assertEqual(divergence.warnings(version), [])
+
+
+class GuardTests(unittest.TestCase):
+    def setUp(self):
+        hooks = pathlib.Path(divergence.__file__).parent
+        self.shipped = (hooks / "mayStart").read_text()
+        self.copy = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "muster-mayStart"
+        self.unit = {"Id": "nats.service", "LoadState": "loaded", "ActiveState": "active",
+                     "ExecCondition": f"{{ path=/bin/sh ; argv[]=/bin/sh {self.copy} {DATA} ; ignore_errors=no }}"}
+        self.enterContext(mock.patch("sys.argv", [str(hooks / "default")]))
+        self.enterContext(mock.patch("units.of_founder", return_value=[self.unit, self.unit]))
+
+    def test_a_guard_that_ignores_the_meta_log_is_outdated(self):
+        self.copy.write_text(self.shipped.partition("_meta_")[0].rpartition("\n")[0])
+        (alarm,) = units.unguarded([DATA])
+        self.assertIn("outdated", alarm)
+        self.assertIn(f"guardUnit nats.service {DATA}`", alarm)
+
+    def test_other_comments_do_not_make_a_guard_outdated(self):
+        self.copy.write_text(self.shipped + "\n# Another comment.\n")
+        self.assertEqual(units.unguarded([DATA]), [])
+
+    def test_an_unreadable_guard_is_not_called_outdated(self):
+        self.assertEqual(units.unguarded([DATA]), [])
+
+    def test_a_unit_without_a_guard_has_one_alarm(self):
+        self.unit["ExecCondition"] = ""
+        (alarm,) = units.unguarded([DATA])
+        self.assertIn("without its data", alarm)
 
 
 class SyntaxTests(unittest.TestCase):

@@ -77,6 +77,10 @@ class SystemdTests(unittest.TestCase):
 class FounderTests(founder_units.FounderUnits, unittest.TestCase):
     engine, unit = "nats", "nats-server"
 
+    def test_an_outdated_guard_is_a_problem_with_a_repair(self):
+        self.founder.run(f"sed -i '/_meta_/,$d' /etc/systemd/system/{self.unit}.service.d/muster-mayStart")
+        self.follow_advice(self.founder, "outdated guard")
+
 
 if __name__ == "__main__":
     if len(sys.argv) < 2:

@@ -9,12 +9,16 @@ n2 and n3, and 309 on n1. Then n1 has diverged. A wrong message of the right siz
 The replicas of a busy stream are seldom at the same position. So a finding stays until the replica agrees with another one, is no
 longer a member, or has dropped the messages that were compared.
 """
+import re
+
 import server
 from server import NODE, STATE
 from survey import Copy, Look
 
 NOTE = STATE / "diverged.json"
 NAMED_MAX = 5
+FIRST_RELEASE_WITHOUT_WARNING = (2, 10)
+WARNING = "NATS before 2.10 can lose an acknowledged message after the leader of a stream has hung; upgrade to 2.10.27 or later"
 # For the key of a stream and the id of a server: the last message that was compared.
 Findings = dict[str, dict[str, int]]
 
@@ -52,6 +56,12 @@ def unrefuted(earlier: dict[str, int], holders: dict[str, Copy]) -> dict[str, in
 def note(look: Look) -> None:
     if (found := find(look)) != server.recall(NOTE):
         server.note(NOTE, found)
+
+
+def warnings(version: str) -> list[str]:
+    """The warning about a server of this version. The comparison of sizes can miss the fault, so it does not wait for a finding."""
+    release = re.match(r"(\d+)\.(\d+)", version)
+    return [WARNING] if release and (int(release[1]), int(release[2])) < FIRST_RELEASE_WITHOUT_WARNING else []
 
 
 def alarms(own: str) -> list[str]:
