@@ -151,14 +151,11 @@ def of_every_run() -> list[Step]:
 def of_claims() -> list[Step]:
     return [
         claim("rabbitmq", PYTHON + "rabbitmq/test_rabbitmq.py {muster} ReleaseTests AdviceTests OptionTests"),
-        # The steps around it mostly wait, and leave it the processor.
-        claim("sweeps", f"{{swift_test}} --experimental-maximum-parallelization-width 4 --filter {SWEEPS}", judge=ran_tests, has_long_form=True),
         claim("trial-etcd", trial("etcd", "1", minutes=1)),
         claim("demo-etcd", PYTHON + "etcd/test_demo.py {muster}"),
         claim("own-store", PYTHON + "agent/test_own_store.py {muster}", without="each_of_ten_mistakes|three_founders"),
         *(guide(name, Level.CI) for name in FIRST_TASKS),
         claim("nats-start", ORDINARY_STORES + " NatsTests -k adds_a_voter"),
-        suite(SIMULATED, Level.CI),
         claim("etcd-agents", PYTHON + "etcd/test_agents.py {muster}"),
         claim("etcd-kept", PYTHON + "etcd/test_kept_etcd.py {muster}"),
         claim("etcd-keeper", PYTHON + "etcd/test_keeper.py {muster}"),
@@ -172,6 +169,8 @@ def of_claims() -> list[Step]:
               "exec {muster} simulate --placed --rough --kept 900405608,900405615 --seed 900405750 --jobs 2'"),
         claim("simulation-disks", f"{{muster}} simulate --disks --kept {DISK_SEEDS} --seed {{seed}} --schedules 16 --jobs 2"),
         claim("simulation-mixed-seeds", "sh -c '" + " && ".join(f"{{muster}} simulate {each}" for each in MIXED_SEEDS) + "'"),
+        suite(SIMULATED, Level.CI),
+        claim("sweeps", f"{{swift_test}} --experimental-maximum-parallelization-width 4 --filter {SWEEPS}", judge=ran_tests, has_long_form=True),
         claim("console", PYTHON + "serving/test_console.py {muster}"),
         claim("https-front", PYTHON + "serving/test_served_front.py {muster}"),
         claim("https-repairs", PYTHON + "serving/test_served_repairs.py {muster}"),
