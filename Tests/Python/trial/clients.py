@@ -3,9 +3,11 @@ import contextlib
 import dataclasses
 import http.client
 import itertools
+import math
 import random
 import threading
 import time
+from collections.abc import Callable
 
 from installation import Installation
 from machines import Disk, Machine
@@ -22,11 +24,29 @@ class Store:
     # When each key was acknowledged.
     keys: dict[str, float] = dataclasses.field(default_factory=dict)
     is_given_up: bool = False
+    # A person has accepted the loss of the writes up to this time. It is infinite while that request may still be at work.
+    risked_until: float | None = None
+
+    @property
+    def owed_keys(self) -> set[str]:
+        """The acknowledged keys that nobody has given up."""
+        if self.is_given_up:
+            return set()
+        return {key for key, at in list(self.keys.items()) if self.risked_until is None or at > self.risked_until}
 
     @property
     def is_excused(self) -> bool:
         """Whether a fault has taken its only disk, or a person has given it up."""
         return self.is_given_up or (self.home is not None and self.home[0].disk is not self.home[1])
+
+    @property
+    def excuse_for_absence(self) -> str | None:
+        """Why the engine need not have this store; None if it must."""
+        if self.is_excused:
+            return "transient or given up" if self.is_given_up else "only disk lost"
+        if not self.keys:
+            return "never written"
+        return None if self.owed_keys else "risk accepted"
 
 
 class Clients:
@@ -71,16 +91,25 @@ class Clients:
             return True
         return False
 
-    def keep_writing(self, is_over: threading.Event) -> None:
+    def end_risks(self) -> None:
+        """No request is at work any more, so later writes have to stay."""
+        for store in list(self.stores):
+            if store.risked_until == math.inf:
+                store.risked_until = time.monotonic()
+
+    def keep_writing(self, is_over: threading.Event, note_attempt: Callable[[Store, Exception | None], None]) -> None:
         failures = 0
         while not is_over.wait(0.2):
+            store = self.stores[0] if self.chance.random() < 0.6 else self.chance.choice(self.stores)
             try:
-                self.write(self.stores[0] if self.chance.random() < 0.6 else self.chance.choice(self.stores))
+                self.write(store)
             except NO_ANSWER as error:
+                note_attempt(store, error)
                 failures += 1
                 if failures == 8:
                     self.installation.timeline.note("client", f"eight writes in a row have failed: {error}")
             else:
+                note_attempt(store, None)
                 failures = 0
 
     def come_and_go(self, is_over: threading.Event) -> None:
@@ -92,7 +121,7 @@ class Clients:
                     continue
                 store = self.chance.choice(self.stores[len(self.lasting):])
                 # The deletion would hide a loss, so such a store stays for the judge.
-                if not store.is_given_up and {*store.keys} - self.engine.read(self.server(), store.name):
+                if (owed := store.owed_keys) and owed - self.engine.read(self.server(), store.name):
                     continue
                 self.stores.remove(store)
                 self.installation.timeline.note("client", f"deletes {store.name}")

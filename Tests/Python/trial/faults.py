@@ -36,10 +36,14 @@ class Faults:
                 self.wait_for_spare_disk()
             machines = sorted(self.installation.machines, key=lambda each: self.chance.random() / self.weight(each))
             with self.installation.take([self.installation.manager] if kind in OF_MANAGER else machines) as machine:
-                if machine and kind in OF_DISKS:
+                if machine is None:
+                    continue
+                self.installation.faulty.add(machine)
+                if kind in OF_DISKS:
                     self.risk_disk(getattr(self, kind), machine, seconds)
-                elif machine:
+                else:
                     getattr(self, kind)(machine, seconds)
+                self.installation.faulty.discard(machine)
 
     def weight(self, machine: Machine) -> int:
         """Most faults meet a machine that the clients need: a voter, and above all one with the only copy of a store."""

@@ -26,6 +26,8 @@ class Installation:
         # The machines on which a fault or a person is at work.
         self.taken: set[Machine] = set()
         self.taking = threading.Lock()
+        # Those of them on which a fault is at work.
+        self.faulty: set[Machine] = set()
         # The queues and streams that a client has begun to delete. Their members leave one by one.
         self.deleted: set[str] = set()
 

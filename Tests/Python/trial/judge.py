@@ -1,11 +1,14 @@
 """Judges a trial by what the engine, its processes and its clients show. It knows none of Muster's rules."""
+import collections
 import threading
 import time
 
-from clients import NO_ANSWER, Clients
+from clients import NO_ANSWER, Clients, Store
 from engines.base import Group, Unavailable
 from installation import Installation
 from machines import Disk
+from outage import FAILURES_MIN, Outage
+from tally import Tally
 
 # Muster need not know of a fault that is younger than this many seconds.
 GRACE = 15
@@ -55,6 +58,9 @@ class Judge:
         # When a person has last changed members by hand.
         self.changed_by_hand = -1e9
         self.is_only_observing = True
+        # For each store, the latest failed writes that have no excuse.
+        self.outages: dict[str, Outage] = collections.defaultdict(Outage)
+        self.tally = Tally()
 
     def find(self, text: str) -> None:
         self.installation.timeline.note("JUDGE", text)
@@ -91,10 +97,11 @@ class Judge:
         now = time.monotonic()
         for machine in self.installation.machines:
             if (sign := machine.logs / "stopped-by-hook").exists():
+                at = now - (time.time() - sign.stat().st_mtime)
                 sign.unlink()
                 if machine.name not in self.away_since:
                     self.installation.timeline.note("muster", f"a hook stops the server of {machine}")
-                    self.stopped[machine.name] = now, self.known_away(now - GRACE), self.known_cuts(now - GRACE)
+                    self.stopped[machine.name] = now, self.known_away(at), self.known_cuts(at)
         for name, (since, away, cuts) in list(self.stopped.items()):
             # The server may have left its groups just before, and an election may hide that for a while.
             if since < now - GRACE:
@@ -102,6 +109,8 @@ class Judge:
                 # A server with a wrong disk runs but does not vote, so its group may have had no majority before the stop.
                 working = {each: group for each, group in self.groups.items() if self.last_led[each] > since - GRACE or group.is_left_after_stop}
                 self.check_majorities(working, name, away & {*self.away_since, *self.permitted}, cuts & self.known_cuts(now), "was stopped by Muster")
+                self.tally.count("stops by hooks", cases=len(working))
+                self.tally.count("stops by hooks", "no leader", len(self.groups) - len(working))
 
     def look_at_processes(self) -> None:
         now = time.monotonic()
@@ -115,9 +124,12 @@ class Judge:
 
     def compare(self, name: str, group: Group) -> None:
         before, now = self.groups.get(name), time.monotonic()
+        # A change has happened since the previous look. An election can hide it for a while.
+        changed = max(self.last_led.get(name, now), now - GRACE)
         self.last_led[name], self.groups[name] = now, group
         for permit in self.doubtful_permits.pop(name, []):
             self.check_majorities({name: group}, *permit, "may stop")
+            self.tally.count("permits")
         if not before or group.is_internal:
             return
         if self.is_only_observing and {*before.learners} != {*group.learners} and now - self.changed_by_hand >= GRACE:
@@ -126,9 +138,11 @@ class Judge:
             return
         change = f"the voters of {name} have changed from {' '.join(sorted(before.voters))} to {' '.join(sorted(group.voters))}"
         self.installation.timeline.note("engine", change)
-        away, cuts = self.known_away(now - GRACE), self.known_cuts(now - GRACE)
+        away, cuts = self.known_away(changed), self.known_cuts(changed)
         if now - self.changed_by_hand < GRACE:
+            self.tally.count("changes of voters", "changed by hand")
             return
+        self.tally.count("changes of voters")
         if self.is_only_observing and not self.engine.reconciles:
             self.find(f"Muster only observes, but {change}")
         elif has_majority(before.voters, away, cuts) and not has_majority(group.voters, away, cuts):
@@ -142,6 +156,7 @@ class Judge:
         time.sleep(3)
         # If the server has not run since its disk was lost, the machine has no vote that a stop could take.
         if any(self.last_disk.get(machine) is not each.disk for each in self.installation.machines if each.name == machine):
+            self.tally.count("permits", "lost disk", len(self.groups))
             return
         for name, group in list(self.groups.items()):
             if self.last_led[name] >= asked:
@@ -149,6 +164,13 @@ class Judge:
             elif takes_majority(group.voters, machine, away, cuts):
                 # The voters may have changed just before the group lost its leader. The next leader tells.
                 self.doubtful_permits.setdefault(name, []).append((machine, away, cuts))
+                continue
+            self.tally.count("permits")
+
+    def excuse_open_cases(self) -> None:
+        """Counts the cases that still wait for evidence at the end of the trial."""
+        self.tally.count("permits", "no leader", sum(map(len, self.doubtful_permits.values())))
+        self.tally.count("stops by hooks", "too recent", len(self.stopped) * len(self.groups))
 
     def check_majorities(self, groups: dict[str, Group], machine: str, away: set[str], cuts: Cuts, what: str) -> None:
         for name, group in groups.items():
@@ -156,12 +178,53 @@ class Judge:
                 self.find(f"{machine} {what}, which takes the majority of {name}: its voters are {' '.join(sorted(group.voters))}, "
                           f"and {describe_faults(away, cuts)}")
 
+    def note_attempt(self, store: Store, error: Exception | None) -> None:
+        """A client has tried to write. Without an error, the write was acknowledged."""
+        excuse = self.excuse_for_failed_write(store) if error else None
+        self.tally.count("attempts to write", excuse)
+        outage = self.outages[store.name]
+        if error is None or excuse:
+            outage.end()
+            return
+        outage.note_failure(time.monotonic())
+        if outage.is_lasting:
+            self.find(f"{store.name} has accepted no write for {outage.seconds:.0f} s, although the engine is whole: {error}")
+            outage.end()
+
+    def excuse_for_failed_write(self, store: Store) -> str | None:
+        # The engine has to serve without Muster, so a fault of the manager is no excuse.
+        if self.installation.faulty - {self.installation.manager}:
+            return "during a fault"
+        if not self.whole_since:
+            return "engine not whole"
+        return store.excuse_for_absence
+
+    def check_stores_accept_writes(self, clients: Clients) -> None:
+        """Call it after the faults, when the status is well."""
+        for store in clients.stores:
+            self.tally.count("stores at the end", store.excuse_for_absence)
+            if store.excuse_for_absence:
+                continue
+            errors = set()
+            for _ in range(FAILURES_MIN):
+                try:
+                    clients.write(store)
+                    break
+                except NO_ANSWER as error:
+                    errors.add(str(error))
+                time.sleep(2)
+            else:
+                self.find(f"status is well, but {store.name} accepts no write: {'; '.join(sorted(errors))}")
+
     def check_writes(self, clients: Clients) -> None:
         for store in clients.stores:
-            if not store.keys or store.is_excused:
+            owed = set() if store.is_excused else store.owed_keys
+            self.tally.count("acknowledged writes", cases=len(owed))
+            self.tally.count("acknowledged writes", store.excuse_for_absence or "risk accepted", len(store.keys) - len(owed))
+            if not owed:
                 continue
             try:
-                missing = store.keys.keys() - self.read(clients, store.name)
+                missing = owed - self.read(clients, store.name)
             except NO_ANSWER as error:
                 self.find(f"{store.name} cannot be read: {error}")
                 continue

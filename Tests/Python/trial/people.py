@@ -11,8 +11,9 @@ from clients import NO_ANSWER, Clients
 from installation import Installation
 from judge import Judge
 from machines import Machine
+from risks import gives_up
 
-DONE, REFUSED = 0, 6
+DONE, REFUSED, TIMED_OUT = 0, 6, 8
 UPGRADE = """#!/bin/sh
 echo "$MUSTER_NODE" >{file}.new && mv {file}.new {file}
 while [ -e {file} ]; do sleep 1; done
@@ -241,22 +242,28 @@ class Person:
                 continue
             self.tell(f"reads: {sentence}")
             if "--risk-" in line:
-                for store in self.clients.stores:
-                    is_named = re.search(rf"\b{store.name}\b", sentence)
-                    store.is_given_up |= bool(is_named)
                 line = line.replace("NAME", next(iter(reversed(re.findall(r"\b(?:single|replicated|stream|transient)\d+", sentence))), "NAME"))
             if line.startswith("hold ") and "--until-back" in line:
                 self.restart([self.installation.machine(line.split()[1])], "--until-back" + " --already-down --reason crash" * ("--already-down" in line))
                 for ending in re.findall(r"`muster (finish [^`]+)`", sentence):
                     self.insist(f"{ending} --no-wait")
                 return
-            self.muster(f"{line} --timeout 10s")
+            self.run_advised(line, sentence)
             if line.startswith("drain ") and not self.is_over.is_set():
                 self.end_drain(line.split()[1])
             return
         # Faults that still last would undo work on a machine.
         if self.is_over.is_set() and (step := re.search(r"(?<!do not )\b(re)?start (it|its|the)\b[^;]*", sentence)):
             self.work_on_machine(sentence, step[0])
+
+    def run_advised(self, line: str, advice: str) -> None:
+        """Runs a request, and notes which writes it has given up. A refused request gives up nothing."""
+        code = self.muster(f"{line} --timeout 10s")
+        if code not in (DONE, TIMED_OUT):
+            return
+        for store in list(self.clients.stores):
+            if gives_up(line, store.name, advice):
+                store.risked_until = time.monotonic() if code == DONE else math.inf
 
     def give_up_folder(self, machine: Machine, name: str, folder: str) -> None:
         """A fault has damaged the only copy of this store."""

@@ -72,7 +72,8 @@ class Trial:
         wait_for("the clients have their data", self.clients.fill, every=1)
         self.begin(self.judge.watch, self.watch_ends)
         wait_for("Muster knows the founders", lambda: self.judge.whole_since and self.members() >= 3, every=2)
-        writers = [self.begin(work, self.writes_end) for work in (self.clients.keep_writing, self.clients.come_and_go)]
+        writers = [self.begin(self.clients.keep_writing, self.writes_end, self.judge.note_attempt),
+                   self.begin(self.clients.come_and_go, self.writes_end)]
         self.disturb()
         self.timeline.note("fault", "all faults have ended")
         if not self.judge.findings:
@@ -81,6 +82,7 @@ class Trial:
         for thread in writers:
             thread.join()
         if not self.judge.findings:
+            self.judge.check_stores_accept_writes(self.clients)
             self.judge.check_journal()
         self.judge.check_writes(self.clients)
         self.judge.check_foreign_files()
@@ -112,6 +114,8 @@ class Trial:
             # A change may wait for a quarter of an hour, for example until an unstable node counts again.
             is_busy = any(each["changes"] or each["removals"] for each in status.get("clusters", []))
             well_since = (well_since or now) if status.get("isWell") and not (is_busy and now < end - CALMING / 2) else None
+            if well_since and not is_busy:
+                self.clients.end_risks()
             if well_since and self.judge.last_whole > well_since and now - well_since > 10:
                 return
             # While somebody has a permit, the absence of that server is planned, and only a notice.
@@ -157,6 +161,8 @@ def main() -> int:
     timeline, writes = trial.timeline, sum(len(store.keys) for store in trial.clients.stores)
     print(f"{arguments.engine}, seed {arguments.seed}: {time.time() - timeline.began:.0f} s, {timeline.count('fault')} faults, "
           f"{timeline.count('person')} actions of people, {timeline.count('engine')} changes of voters, {writes} acknowledged writes")
+    trial.judge.excuse_open_cases()
+    print(trial.judge.tally)
     if trial.judge.findings:
         print(timeline.screen(until=trial.judge.findings[0][0]), *(f"FAILED: {text}" for _, text in trial.judge.findings), f"The logs are in {logs}.", sep="\n")
         return 1
