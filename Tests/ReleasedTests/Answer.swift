@@ -204,10 +204,6 @@ struct Answer {
         case (is String, is String)
         where ["/joins", "/obstacle", "/troubleLabel"].contains(where: place.hasSuffix):
             return
-        // Release 13 and earlier began some outages when Muster had noticed them, which was too late.
-        case (let value as String, let earlier as String)
-        where place.hasPrefix("/findings/") && place.hasSuffix("/since") && value < earlier:
-            return
         case (let value as String, let earlier as String):
             if withoutSentence(value) == withoutSentence(earlier) { return }
             found.append("\(place) is \(value), was \(earlier)")

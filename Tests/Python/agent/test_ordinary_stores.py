@@ -16,6 +16,7 @@ import threading
 import unittest
 import warnings
 
+import released
 import status_answer
 import stoppable
 from neighbours import Neighbours
@@ -29,7 +30,7 @@ STOP = """for number in $(cat "$MUSTER_STATE/lock" "$MUSTER_DATA/../pid" 2>/dev/
 done
 """
 # The last release whose servers got a copy of the operator's settings.
-RELEASE_WITH_COPIES = "dc05e305"
+RELEASE_WITH_COPIES = released.RELEASES[4]
 
 
 class Node:
