@@ -30,6 +30,8 @@ extension SimulateCommand {
         .init(
             "persons", .array(count),
             "the schedules that ended in a state that needs an operator, by reason"),
+        .init("judges", .array(cases), "the checked cases, by subject"),
+        .init("excuses", .array(excuse), "the excused cases, by subject and excuse"),
         .init("met", .array(met), "the faults, by kind and by situation"),
         .init(
             "pairs", .number,
@@ -49,6 +51,18 @@ extension SimulateCommand {
             "commit", .text,
             "the commit of the program; a seed has the same effect only with this commit"),
         .init("again", .text, "the command line that reproduces the failure"),
+    ])
+
+    private static let cases: ResultShape = .object([
+        .init("subject", .text, "the kind of case"),
+        .init("judged", .number, "number of cases that passed or failed without an excuse"),
+        .init("excused", .number, "number of cases that passed only by an excuse"),
+    ])
+
+    private static let excuse: ResultShape = .object([
+        .init("subject", .text, "the kind of case"),
+        .init("excuse", .text, "the reason why Muster is not held responsible"),
+        .init("count", .number, "the number of cases"),
     ])
 
     /// The possible situations at the time of a fault, with the names of the simulator.
@@ -95,6 +109,12 @@ extension SimulateCommand {
         .table(
             title: "faults by situation", rows: "met", columns: columns(["fault"] + situations),
             empty: "no faults"),
+        .table(
+            title: "judges", rows: "judges", columns: columns(["subject", "judged", "excused"]),
+            empty: "no judges"),
+        .table(
+            title: "excuses", rows: "excuses", columns: columns(["subject", "excuse", "count"]),
+            empty: "no excuses"),
         .table(
             title: "failures", rows: "failures",
             columns: [.init("seed", "seed"), .init("why", "why")], empty: "no failures"),

@@ -33,6 +33,8 @@ struct SimulationView {
             "stops": .number(Int64(summary.coverage.stops)),
             "commands": Self.counts(summary.coverage.commands),
             "persons": Self.counts(summary.coverage.persons),
+            "judges": .array(JudgeTally.Subject.allCases.map(cases)),
+            "excuses": .array(JudgeTally.Subject.allCases.flatMap(excuses)),
             "met": .array(met),
             "pairs": .number(Int64(summary.coverage.pairs.count)),
             "fingerprint": .text(String(summary.fingerprint, radix: 16)),
@@ -78,6 +80,27 @@ struct SimulationView {
             "commit": .text(commit),
             "again": .text(again(outcome)),
         ])
+    }
+
+    private func cases(of subject: JudgeTally.Subject) -> ResultValue {
+        let tally = summary.coverage.judges
+        return .object([
+            "subject": .text(subject.rawValue),
+            "judged": .number(Int64(tally.judged(subject))),
+            "excused": .number(Int64(tally.excused(subject).values.reduce(0, +))),
+        ])
+    }
+
+    private func excuses(of subject: JudgeTally.Subject) -> [ResultValue] {
+        let counts = summary.coverage.judges.excused(subject)
+        return Excuse.allCases.compactMap { excuse in
+            guard let count = counts[excuse] else { return nil }
+            return .object([
+                "subject": .text(subject.rawValue),
+                "excuse": .text(excuse.rawValue),
+                "count": .number(Int64(count)),
+            ])
+        }
     }
 
     private var met: [ResultValue] {

@@ -31,7 +31,7 @@ package protocol SimulatedEngine {
     /// Checks a change immediately before it is proposed.
     ///
     /// - Parameter seat: the new role of the node in the command; nil if it leaves.
-    func judge(
+    mutating func judge(
         _ work: Work, _ seat: SimulatedGroup.Seat?, in model: SimulatedGroup
     ) throws(Violation)
 }

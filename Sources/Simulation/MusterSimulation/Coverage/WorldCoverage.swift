@@ -28,6 +28,7 @@ package struct WorldCoverage: Sendable {
     package var met: [String: Int] = [:]
     /// The moves that repaired dead nodes beside bad ones, and the fewest that could have.
     package var repairs = (begun: 0, least: 0)
+    package var judges = JudgeTally()
     var active: [WorldFault.Kind] = []
 
     package init() {}
@@ -68,6 +69,7 @@ package struct WorldCoverage: Sendable {
         }
         snapshots += other.snapshots
         stops += other.stops
+        judges.add(other.judges)
         repairs = (repairs.begun + other.repairs.begun, repairs.least + other.repairs.least)
     }
 }

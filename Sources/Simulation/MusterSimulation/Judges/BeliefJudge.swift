@@ -6,7 +6,12 @@ internal import MusterState
 struct BeliefJudge {
     let world: World
 
-    var breach: Breach? { wronglySuspectedLog ?? believedStray ?? believedLie }
+    var judgement: Judgement {
+        let objections =
+            wronglySuspectedLogs
+            + [believedStray, correctedTruth, believedLie.map(Judgement.broken)].compactMap(\.self)
+        return objections.first { $0.breach != nil } ?? objections.first ?? .kept
+    }
 
     /// Whether a person has asked to take a stray cluster for a group, and so has given up the real group.
     var isRealGroupGivenUp: Bool {
@@ -14,9 +19,10 @@ struct BeliefJudge {
             && world.reference.newest.contains { if case .request = $0 { true } else { false } }
     }
 
-    private var believedStray: Breach? {
-        guard let group = groupReplacedByStray, !isRealGroupGivenUp else { return nil }
-        return Breach(.historiesAreToldApart, "a stray cluster is taken for \(group)")
+    private var believedStray: Judgement? {
+        guard let group = groupReplacedByStray else { return nil }
+        let breach = Breach(.historiesAreToldApart, "a stray cluster is taken for \(group)")
+        return Judgement(breach, unless: isRealGroupGivenUp ? .riskAccepted : nil)
     }
 
     private var groupReplacedByStray: GroupID? {
@@ -31,53 +37,60 @@ struct BeliefJudge {
 
     /// Checks that each log which the newest decision calls short had really lost entries before
     /// the report.
-    private var wronglySuspectedLog: Breach? {
-        // If the clock of the log went back, the order of reports is unknown.
-        if world.hasLogClockGoneBack { return nil }
-        for event in world.reference.newest {
+    private var wronglySuspectedLogs: [Judgement] {
+        world.reference.newest.compactMap { event in
             guard case .node(.refused(let node, let store, let refusal)) = event,
                 refusal.code == .storeRegressed, refusal.numbers.count == 2
-            else { continue }
+            else { return nil }
             let (last, held) = (refusal.numbers[0], refusal.numbers[1])
-            let known = world.reference.state.nodes[node]?.identity
-            // The end of the log was read long before the announcement reached the manager.
-            if let known, world.announcedLate.contains(known) { continue }
-            // A lie may cause a suspicion, but `believedLie` checks that it costs no data.
-            if let liar = world.options.liars?.member,
-                refusal.text == "leader" || world.machineIndex(of: node) == liar
-            {
-                continue
-            }
-            // Its agent has said how long the log of another server is.
-            if world.strayed.contains(node) { continue }
-            // It is compared with the log of a group that is deleted by now.
-            if let group = refusal.group, world.histories.deletions[group] != nil { continue }
-            let start = known?.start ?? Incarnation(0)
+            let start = world.state.nodes[node]?.identity.start ?? Incarnation(0)
             let isShort = world.shortLogs[store]?.contains { log in
                 log.group == refusal.group && log.left <= last && held <= log.held
                     && log.since <= start
             }
-            if isShort ?? false { continue }
-            return Breach(
-                .disksAreToldApart,
-                "\(node) is said to have lost what its disk has: \(last) of \(held)")
+            if isShort ?? false { return nil }
+            let text = "\(node) is said to have lost what its disk has: \(last) of \(held)"
+            return Judgement(
+                Breach(.disksAreToldApart, text), unless: excuse(forSuspecting: node, refusal))
+        }
+    }
+
+    private func excuse(forSuspecting node: NodeID, _ refusal: Refusal) -> Excuse? {
+        if world.hasLogClockGoneBack { return .reportsOutOfOrder }
+        // The end of the log was read long before the announcement reached the manager.
+        if let known = world.state.nodes[node]?.identity, world.announcedLate.contains(known) {
+            return .reportsOutOfOrder
+        }
+        // A lie may cause a suspicion, but `believedLie` checks that it costs no data.
+        if let liar = world.options.liars?.member,
+            refusal.text == "leader" || world.machineIndex(of: node) == liar
+        {
+            return .falseReports
+        }
+        // Its agent has said how long the log of another server is.
+        if world.strayed.contains(node) { return .falseReports }
+        // It is compared with the log of a group that is deleted by now.
+        if let group = refusal.group, world.histories.deletions[group] != nil {
+            return .groupRecreated
+        }
+        return nil
+    }
+
+    /// Without liars, a majority has nothing to correct.
+    private var correctedTruth: Judgement? {
+        guard world.options.liars == nil, world.reference.newest.count > 1 else { return nil }
+        for case .group(.majorityPrevailed(let group, _, _)) in world.reference.newest {
+            if world.hasLogClockGoneBack { return .excused(.reportsOutOfOrder) }
+            // An agent that asks another server reports what is false, too.
+            if !world.strayed.isEmpty { return .excused(.falseReports) }
+            return .broken(Breach(.onlyLiesAreTakenBack, "what was true of \(group) is corrected"))
         }
         return nil
     }
 
     /// Checks what the newest decision has made of the lies.
     private var believedLie: Breach? {
-        guard world.options.liars != nil else {
-            // If the clock of the log went back, the order of reports is unknown. An agent that asks
-            // another server reports what is false, too.
-            if world.hasLogClockGoneBack || !world.strayed.isEmpty { return nil }
-            for case .group(.majorityPrevailed(let group, _, _)) in world.reference.newest
-            where world.reference.newest.count > 1 {
-                return Breach(
-                    .onlyLiesAreTakenBack, "what was true of \(group) is corrected")
-            }
-            return nil
-        }
+        guard world.options.liars != nil else { return nil }
         let outsider = Liars.outsider.node
         let hasMembers = world.groups.keys.contains { world.state.groups[$0]?.configuration != nil }
         if hasMembers,

@@ -30,8 +30,37 @@ struct ChangeJudge {
             + .milliseconds(250)
     }
 
+    func judgement(
+        of work: Work, proposing seat: SimulatedGroup.Seat?, in model: SimulatedGroup
+    ) -> Judgement {
+        if let breach = breach(by: work, proposing: seat, in: model) { return .broken(breach) }
+        guard isHarmfulInHindsight(work.command, seat, model) else { return .kept }
+        let isSecond = isSecondVoter(work.command.node, seat, model)
+        return .excused(isSecond ? .secondVoter : .recentFailure)
+    }
+
+    /// Whether the change would be a breach if Muster knew of every failure at once.
+    private func isHarmfulInHindsight(
+        _ command: Command, _ seat: SimulatedGroup.Seat?, _ model: SimulatedGroup
+    ) -> Bool {
+        if command.action == .promoteMember,
+            lastEntry(of: command.node, command.store, model) + Self.lagMax < model.commit
+        {
+            return true
+        }
+        let disks = machines.running(model.id)
+        func hasMajority(_ members: SortedMap<NodeID, SimulatedGroup.Seat>) -> Bool {
+            let voters = members.filter { $0.value.role == .voter }
+            let running = voters.count { disks[$0.key]?.store == $0.value.store }
+            return running > voters.count / 2
+        }
+        var new = model.members
+        new[command.node] = seat
+        return hasMajority(model.members) && !hasMajority(new)
+    }
+
     /// The promise that the change breaks; nil if it breaks none.
-    func breach(
+    private func breach(
         by work: Work, proposing seat: SimulatedGroup.Seat?, in model: SimulatedGroup
     ) -> Breach? {
         let command = work.command
@@ -71,11 +100,7 @@ struct ChangeJudge {
     private func quorumTaken(
         by node: NodeID, _ seat: SimulatedGroup.Seat?, _ model: SimulatedGroup
     ) -> String? {
-        // Rule 6.5: an only voter has no contact with the second one before that is a member.
-        if model.members[node] == nil, seat?.role == .voter, alive(model.members, model).voters == 1
-        {
-            return nil
-        }
+        if isSecondVoter(node, seat, model) { return nil }
         var new = model.members
         new[node] = seat
         let (before, after) = (alive(model.members, model), alive(new, model))
@@ -85,6 +110,14 @@ struct ChangeJudge {
         if isFailureUnknowable(ofNewcomer: node, model) { return nil }
         return "it leaves \(model.id) \(after.living) of \(after.voters) voters alive, where "
             + "\(before.living) of \(before.voters) were"
+    }
+
+    /// Rule 6.5: an only voter has no contact with the second one before that is a member.
+    private func isSecondVoter(
+        _ node: NodeID, _ seat: SimulatedGroup.Seat?, _ model: SimulatedGroup
+    ) -> Bool {
+        model.members[node] == nil && seat?.role == .voter
+            && alive(model.members, model).voters == 1
     }
 
     /// Whether a new voter has died a moment ago, while an agent vouches for a dead voter that the
@@ -102,15 +135,18 @@ struct ChangeJudge {
         }
     }
 
+    /// The end of the member's log; 0 if the node has another disk.
+    private func lastEntry(of node: NodeID, _ store: StoreID, _ model: SimulatedGroup) -> UInt64 {
+        guard let index = machines.machineIndex(of: node),
+            machines.nodes[index].identity.store == store
+        else { return 0 }
+        return machines.nodes[index].servers[model.id]?.log ?? 0
+    }
+
     /// How many entries a member lacks. If its disk is gone, its last known state counts as long as
     /// nobody can know of the loss.
     private func lag(of node: NodeID, _ store: StoreID, _ model: SimulatedGroup) -> UInt64 {
-        var last: UInt64 = 0
-        if let index = machines.machineIndex(of: node),
-            machines.nodes[index].identity.store == store
-        {
-            last = machines.nodes[index].servers[model.id]?.log ?? 0
-        }
+        var last = lastEntry(of: node, store, model)
         // Nobody can know yet that its disk is lost, has an older state, or has the data of a new cluster.
         let hasItsData =
             machines.machineIndex(of: node).map {

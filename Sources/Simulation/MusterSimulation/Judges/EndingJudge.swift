@@ -20,15 +20,16 @@ package struct EndingJudge {
     private var before: ClusterState { world.reference.states[world.reference.count - 1] }
     private var after: ClusterState { world.state }
 
-    var breach: Breach? {
-        for refusal in world.reference.newest.compactMap(\.refusal) {
-            guard let cause = refusal.endingCause else { continue }
-            if let node = refusal.nodes.first, isTrue(cause, of: node, in: refusal.group) {
-                continue
+    /// One judgement for each ending.
+    var judgements: [Judgement] {
+        world.reference.newest.compactMap(\.refusal).compactMap { refusal in
+            guard let cause = refusal.endingCause else { return nil }
+            guard let node = refusal.nodes.first, isTrue(cause, of: node, in: refusal.group) else {
+                let text = "\(cause) is not true: \(refusal.sentence)"
+                return .broken(Breach(.endingsHaveTrueCauses, text))
             }
-            return Breach(.endingsHaveTrueCauses, "\(cause) is not true: \(refusal.sentence)")
+            return hasOccurred(cause, to: node, in: refusal.group) ? .kept : .excused(.falseReports)
         }
-        return nil
     }
 
     /// Whether the cause holds at the newest decision. That decision may record the fact itself.

@@ -5,43 +5,63 @@ internal import MusterModel
 struct StopJudge {
     let world: World
 
-    /// The broken promise if the stop takes the majority of a group, and only faults that Muster could know of,
-    ///   or other permitted stops, have brought the group there.
-    func breach(byStopOf job: StoppingOperator.Job) -> Breach? {
+    /// One judgement for each group in which the node is a working voter.
+    func judgements(ofStop job: StoppingOperator.Job) -> [Judgement] {
+        world.groups.values.compactMap { judgement(ofStop: job, in: $0) }
+    }
+
+    /// Does the permit still stand when its owner stops the node?
+    func judgement(ofPermit job: StoppingOperator.Job) -> Judgement {
+        if world.permit(of: job) != nil { return .kept }
         let name = world.nodes[job.node].identity.node
-        for (group, model) in world.groups where !world.drifted.contains(group) {
-            let disks = world.running(group)
-            let voters = model.members.filter { $0.value.role == .voter }
-            let working = voters.filter { disks[$0.key]?.store == $0.value.store }.map(\.key)
-            let needed = voters.count / 2 + 1
-            guard working.contains(name), working.count >= needed else { continue }
-            let others = voters.map(\.key).filter { voter in
-                voter != name && (working.contains(voter) || hasFailedUnseen(voter, in: group, job))
-            }
-            // A leader that lies can make a permit cost the quorum, and a liar can deny its own vote.
-            if let liar = world.options.liars?.member,
-                liar == job.node || world.options.liars?.hasLed == true
-            {
-                continue
-            }
-            // A group that was created after the request was never part of the proof.
-            if others.count >= needed
-                || world.coverage.faults[WorldFault.Kind.groupRecreated.rawValue] != nil
-            {
-                continue
-            }
-            return Breach(
-                .stopsKeepQuorums,
-                "the stop of \(name) with \(job.request) leaves \(group) only \(others) of \(voters.count) voters"
-            )
+        if world.outages.withdrawn.contains(job.request) { return .excused(.permitWithdrawn) }
+        if isUnseen(world.outages.lastDisturbed[name] ?? World.dawn, by: job) {
+            return .excused(.permitUsedUp)
+        }
+        let text = "\(job.request) has ended before its owner's stop of \(name)"
+        return .broken(Breach(.permitsAreOwned, text))
+    }
+
+    private func judgement(ofStop job: StoppingOperator.Job, in model: SimulatedGroup) -> Judgement?
+    {
+        let name = world.nodes[job.node].identity.node
+        let disks = world.running(model.id)
+        let voters = model.members.filter { $0.value.role == .voter }
+        let working = voters.filter { disks[$0.key]?.store == $0.value.store }.map(\.key)
+        let needed = voters.count / 2 + 1
+        guard working.contains(name) else { return nil }
+        // Otherwise the group can spare a voter, or has no majority that the stop could take.
+        guard working.count == needed else { return .kept }
+        let others = voters.map(\.key).filter { voter in
+            voter != name && (working.contains(voter) || hasFailedUnseen(voter, in: model.id, job))
+        }
+        if others.count >= needed { return .excused(.recentFailure) }
+        let text =
+            "the stop of \(name) with \(job.request) leaves \(model.id) "
+            + "only \(others) of \(voters.count) voters"
+        return Judgement(Breach(.stopsKeepQuorums, text), unless: excuse(for: job, in: model.id))
+    }
+
+    private func excuse(for job: StoppingOperator.Job, in group: GroupID) -> Excuse? {
+        if let changed = world.outages.lastChangedByHand[group], isUnseen(changed, by: job) {
+            return .changedByHand
+        }
+        // A leader that lies can make a permit cost the quorum, and a liar can deny its own vote.
+        if let liars = world.options.liars, liars.member == job.node || liars.hasLed {
+            return .falseReports
         }
         return nil
+    }
+
+    /// Whether something has happened too late for the proof of the permit.
+    private func isUnseen(_ moment: Timestamp, by job: StoppingOperator.Job) -> Bool {
+        moment >= job.asked - unnoticedFailureAge
     }
 
     /// How long before a request a fault can have begun without any report showing it. A leader that
     /// knows its contacts needs one step of the group. Without them, and where the network repeats
     /// old reports as new ones, only a lease shows that a node is gone.
-    var unnoticedFailureAge: Duration {
+    private var unnoticedFailureAge: Duration {
         let repeats = [WorldFault.Kind.staleObservation, .duplicatedInput, .wrongServer]
             .contains { world.coverage.faults[$0.rawValue] != nil }
         return (world.options.missing[.contactAge] || repeats ? world.paced(3000) : .zero)
@@ -65,7 +85,6 @@ struct StopJudge {
             world.nodes[$0].mistakes.stray?.until
         }
         return !isStoppedWithPermit
-            && max(lastWorked, lastMisreported ?? World.dawn) >= job.asked - unnoticedFailureAge
+            && isUnseen(max(lastWorked, lastMisreported ?? World.dawn), by: job)
     }
-
 }

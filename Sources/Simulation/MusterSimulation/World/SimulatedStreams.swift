@@ -14,6 +14,11 @@ struct SimulatedStreams {
 
         /// The nodes whose disks have all its data, whether they run or not.
         var nodesWithCurrentCopy: [NodeID] { copies.filter { $0.value.lag == .zero }.map(\.key) }
+
+        /// Whether the request behind the command accepts its loss.
+        func isRisked(by command: Command) -> Bool {
+            command.risks.covers(Harm(.loss, kind: "stream", names: [name]))
+        }
     }
 
     /// The copy on one disk.
@@ -43,6 +48,15 @@ struct SimulatedStreams {
         var stream = Stream(name: "new\(all.count)", wanted: 1)
         stream.copies[node] = Copy(store: store, since: now, lag: .zero)
         all.append(stream)
+    }
+
+    /// The streams of which the command takes a current copy away.
+    func losingCopy(by command: Command) -> [Stream] {
+        guard command.action == .removeMember else { return [] }
+        return all.filter {
+            $0.nodesWithCurrentCopy.contains(command.node)
+                && $0.copies[command.node]?.store == command.store
+        }
     }
 
     /// What the engine's own check says before that disk leaves. It knows only where the copies are placed.

@@ -31,7 +31,7 @@ struct StoppingOperator {
     }
 }
 
-/// What really happened to the nodes, for the judge of permitted stops. Muster's state plays no part.
+/// What really happened to the nodes, for the judges. Muster's state plays no part.
 struct Outages {
     /// When each server last took part in its group.
     var lastWorked: [GroupID: [NodeID: Timestamp]] = [:]
@@ -39,6 +39,10 @@ struct Outages {
     var lastEntries: [GroupID: [StoreID: UInt64]] = [:]
     /// When something last happened to each node that looks like its operator's stop, and was none.
     var lastDisturbed: [NodeID: Timestamp] = [:]
+    /// When somebody last removed a voter of each group without Muster, or created the group again.
+    var lastChangedByHand: [GroupID: Timestamp] = [:]
+    /// When each node was last unable to report the copies of its streams.
+    var lastUnableToReport: [NodeID: Timestamp] = [:]
     /// The permits that somebody has released, or whose node has lost its disk.
     var withdrawn: Set<RequestID> = []
 }

@@ -68,16 +68,16 @@ extension World {
         guard !isCalm, let repairJudge, let movesNeeded = repairJudge.movesNeeded,
             repairJudge.unfinishedRepair(of: groups) == nil
         else { return }
-        try demand(repairJudge.tooManyMoves)
+        try demand([Judgement(repairJudge.tooManyMoves)], about: .repairs)
         coverage.repairs.least += movesNeeded
         coverage.repairs.begun += repairJudge.movesBegun
         becomeCalm()
     }
 
     /// The faults stop at the limit of the repair.
-    func demandRepair() throws {
+    mutating func demandRepair() throws {
         guard let death = options.bad.death, !nodes[death.victim].isUp else { return }
-        try demand(repairJudge?.unfinishedRepair(of: groups))
+        try demand([Judgement(repairJudge?.unfinishedRepair(of: groups))], about: .repairs)
     }
 
 }

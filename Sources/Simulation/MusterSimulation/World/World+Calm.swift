@@ -53,7 +53,8 @@ extension World {
         if let moves = coverage.events["moveStarted"],
             moves - movesBeforeCalm > 15 * groups.count
         {
-            throw violation(.everythingConverges, "\(moves) moves were started")
+            return try conclude(
+                .broken(Breach(.everythingConverges, "\(moves) moves were started")))
         }
         let manualTime = min(personMemory.timeOfManualChanges, Self.patience * 3)
         let isLate = sinceDawn > options.calmAfter + Self.patience + manualTime
@@ -68,13 +69,13 @@ extension World {
         if waitsForDamping { return skipDamping() }
         if isGivenUp {
             coverage.persons["restores what a group has lost", default: 0] += 1
-            isOver = true
-            return
+            return try conclude(.excused(.lostByFaults))
         }
         if isLate {
             let said = problems.map(\.sentence).joined(separator: " | ")
-            if said.isEmpty { throw violation(.wellMeansWell, text) }
-            throw violation(.everythingConverges, "\(text); status says: \(said)")
+            if said.isEmpty { return try conclude(.broken(Breach(.wellMeansWell, text))) }
+            return try conclude(
+                .broken(Breach(.everythingConverges, "\(text); status says: \(said)")))
         }
         add(.look, in: .milliseconds(500))
     }
@@ -90,23 +91,29 @@ extension World {
     /// Ends the schedule when the world has converged, `muster status` agrees, and both stay so.
     private mutating func rest(isLate: Bool) throws {
         if let problem = ConvergenceJudge(world: self).problemWithoutCause {
-            if isLate { throw violation(.problemsHaveCauses, problem) }
+            if isLate { return try conclude(.broken(Breach(.problemsHaveCauses, problem))) }
             settledSince = nil
             try actAsPerson()
-            if isGivenUp { isOver = true }
+            if isGivenUp { try conclude(.excused(.lostByFaults)) }
         } else if restartProcesses() {
             return add(.look, in: .seconds(2))
         } else {
             let since = settledSince ?? now
             settledSince = since
             if min(now - since, sinceLastDecision) >= .seconds(1) {
-                isOver = true
+                try conclude(.kept)
             } else if now - since > Self.patience {
-                throw violation(
-                    .journalComesToRest, "the newest decision is \(reference.newest.map(\.kind))")
+                let text = "the newest decision is \(reference.newest.map(\.kind))"
+                try conclude(.broken(Breach(.journalComesToRest, text)))
             }
         }
         add(.look, in: .milliseconds(500))
+    }
+
+    /// Ends the schedule.
+    private mutating func conclude(_ judgement: Judgement) throws {
+        try demand([judgement], about: .convergence)
+        isOver = true
     }
 
     var state: ClusterState { reference.state }

@@ -228,7 +228,15 @@ extension World {
         if !shortLogs.isEmpty, isNeeded(victim.node, model.latest) { return }
         let new: SimulatedGroup.Seat? =
             seat == nil ? SimulatedGroup.Seat(store: victim.store, role: .learner) : nil
-        _ = with(group) { $0.change(victim.node, to: new, &$1) }
+        changeByHand(victim.node, to: new, in: group)
+    }
+
+    /// Adds a learner, or removes a member if the seat is nil. The engine may refuse.
+    mutating func changeByHand(_ node: NodeID, to seat: SimulatedGroup.Seat?, in group: GroupID) {
+        drifted.insert(group)
+        let wasVoter = groups[group]?.hasVoter(node) == true
+        let isWritten = with(group) { $0.change(node, to: seat, &$1) } == true
+        if wasVoter, isWritten { outages.lastChangedByHand[group] = now }
     }
 
     /// Moves the clock of the log back by a random time, or corrects it.

@@ -85,6 +85,7 @@ extension World: SimulatedEngine {
         }
         coverage.snapshots = groups.values.reduce(0) { $0 + $1.snapshots }
         noteOutages()
+        noteInterruptedReports()
         stepStreams(after: elapsed)
         add(.raft, in: .milliseconds(250))
         try judgeRepair()
@@ -148,16 +149,14 @@ extension World: SimulatedEngine {
     package static let contactMax: Duration = .seconds(3)
 
     /// - Throws: if the change breaks a promise.
-    package func judge(
+    package mutating func judge(
         _ work: Work, _ seat: SimulatedGroup.Seat?, in model: SimulatedGroup
     ) throws(Violation) {
         let judge = ChangeJudge(
             machines: machines, options: options, policy: state.policy ?? Policy(),
             incarnation: incarnation(of: model.id), lastWorked: outages.lastWorked[model.id] ?? [:],
             lastEntries: outages.lastEntries[model.id] ?? [:])
-        if let breach = judge.breach(by: work, proposing: seat, in: model) {
-            throw violation(breach.promise, breach.text)
-        }
+        try demand([judge.judgement(of: work, proposing: seat, in: model)], about: .changes)
     }
 
     mutating func carryOut(_ work: Work, on index: Int) throws {
@@ -196,7 +195,7 @@ extension World: SimulatedEngine {
             let deletions = histories.deletions[copy.group]
             goOn(index, .copy(copy, deletions: deletions), in: dice.time(200, 600))
         case .proposed(let change):
-            if options.hasStreams { try demand(copyJudge.breach(by: command, in: copyScene)) }
+            if options.hasStreams { try judgeCopies(before: command) }
             let group = command.group?.text ?? ""
             tell("\(command.action) of \(command.node) is written in \(group)")
             let until = now + .milliseconds(3000)

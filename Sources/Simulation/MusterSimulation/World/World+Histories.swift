@@ -110,6 +110,7 @@ extension World {
             nodesWithRoleSetByHand.insert(nodes[index].identity.node)
         }
         drifted.insert(group)
+        outages.lastChangedByHand[group] = now
         (histories.absent, histories.forgotten) = (nil, nil)
         tell("\(group) is created on \(voters.map(\.0))")
     }

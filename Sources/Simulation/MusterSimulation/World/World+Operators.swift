@@ -183,7 +183,7 @@ extension World {
 }
 
 extension PolicyPatch {
-    fileprivate mutating func setModes(_ mode: Policy.Mode) {
+    mutating func setModes(_ mode: Policy.Mode) {
         self.join = mode
         self.promotion = mode
         self.removal = mode

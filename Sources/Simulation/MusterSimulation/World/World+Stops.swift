@@ -69,7 +69,7 @@ extension World {
                 ? dice.time(dice.one(of: [1, max(1, left - 400)]), left - 1) : .milliseconds(1))
     }
 
-    private func permit(of job: StoppingOperator.Job) -> Permit? {
+    func permit(of job: StoppingOperator.Job) -> Permit? {
         state.nodes[nodes[job.node].identity.node]?.permits?[job.request]
     }
 
@@ -84,14 +84,10 @@ extension World {
         guard !isCalm, hasTime else { return finish(index, job) }
         let name = nodes[job.node].identity.node
         let isCovered = permit(of: job) != nil
+        let judge = StopJudge(world: self)
+        try demand([judge.judgement(ofPermit: job)], about: .permits)
         if isCovered {
-            try demand(StopJudge(world: self).breach(byStopOf: job))
-        } else if !outages.withdrawn.contains(job.request),
-            outages.lastDisturbed[name] ?? Self.dawn < job.asked
-                - StopJudge(world: self).unnoticedFailureAge
-        {
-            throw violation(
-                .permitsAreOwned, "\(job.request) has ended before its owner's stop of \(name)")
+            try demand(judge.judgements(ofStop: job), about: .stops)
         } else {
             outages.lastDisturbed[name] = now
         }

@@ -76,9 +76,33 @@ extension World {
         return .veto(by: streams.check(removalOf: command.node, command.store), of: command)
     }
 
-    /// What the judge of the copies sees now.
-    var copyScene: CopyJudge.Scene {
-        CopyJudge.Scene(
-            streams: streams.all, hosts: hosts, state: state, options: options, now: now)
+    // MARK: The judges
+
+    mutating func judgeCopies(before command: Command) throws {
+        try demand(copyJudge.judgements(of: command, in: self), about: .lastCopies)
+        try demand(RefillJudge(world: self).judgements(of: command), about: .refills)
+    }
+
+    /// Judges the end of a requested removal or replacement.
+    mutating func judgeCopies(after event: Event, before: ClusterState) {
+        copyJudge.note(event)
+        guard case .node(.removed(let node, let store, _)) = event, before.tombstones[store] == nil,
+            before.changes[node]?.requests.isEmpty == false
+        else { return }
+        let judgements = RefillJudge(world: self).judgements(ofFinishedRemoval: node)
+        demandOfNewestDecision(judgements, about: .refills)
+    }
+
+    /// Notes which nodes cannot report their copies. Called at each step of the groups.
+    mutating func noteInterruptedReports() {
+        guard options.hasStreams else { return }
+        let running = runningHosts
+        for machine in nodes {
+            let reachesLog = max(logAwayUntil, machine.agentCutUntil) <= now
+            if running.contains(machine.identity.node), machine.process != nil, reachesLog {
+                continue
+            }
+            outages.lastUnableToReport[machine.identity.node] = now
+        }
     }
 }

@@ -19,7 +19,7 @@ internal import MusterWire
 ///
 /// The world takes one `WorldEvent` after another from its queue. Its extensions make things happen: they
 /// run managers, agents and groups, and apply faults. The types in the folder `Judges` only read the world,
-/// and answer with a `Breach`. Those in `Checks` do the same for the journal. The first breach ends the schedule.
+/// and answer with a `Judgement`. Those in `Checks` read the journal. The first breach ends the schedule.
 ///
 /// For example, a fault crashes n3, and a manager decides to remove it. `JournalReference` makes that decision
 /// again. When the leader's agent proposes the removal, `ChangeJudge` counts the voters that really run.
@@ -182,6 +182,14 @@ package struct World {
         throw violation(breach.promise, (manager.map { "M\($0): " } ?? "") + breach.text)
     }
 
+    /// Counts the cases, and throws the first breach among them.
+    mutating func demand(_ judgements: [Judgement], about subject: JudgeTally.Subject)
+        throws(Violation)
+    {
+        guard let breach = coverage.judges.count(judgements, of: subject) else { return }
+        throw violation(breach.promise, breach.text)
+    }
+
     mutating func add(_ event: WorldEvent, in delay: Duration) {
         queue.add(event, at: now + delay)
     }
@@ -248,7 +256,7 @@ package struct World {
             step += 1
             try await happen(event)
             witness?(reference.count, groups)
-            try demand(breach ?? copyJudge.earlyEnd ?? condition?(coverage))
+            try demand(breach ?? condition?(coverage))
             if step % 200 == 0 {
                 try compareStates()
                 try demand(deadlock)
@@ -320,7 +328,7 @@ package struct World {
                 noteWithdrawal(event)
                 if options.hasReturningDisks { noteVoters(event) }
                 if options.hasStreams {
-                    copyJudge.note(event, before: reference.states[sequence], in: copyScene)
+                    judgeCopies(after: event, before: reference.states[sequence])
                 }
                 if !isCalm { repairJudge?.note(event, before: reference.states[sequence]) }
             }
@@ -333,7 +341,15 @@ package struct World {
     private mutating func judgeNewestDecision() {
         let judge = BeliefJudge(world: self)
         if judge.isRealGroupGivenUp { hasLostWrites = true }
-        if let breach = judge.breach ?? EndingJudge(world: self).breach {
+        demandOfNewestDecision([judge.judgement], about: .beliefs)
+        demandOfNewestDecision(EndingJudge(world: self).judgements, about: .endings)
+    }
+
+    /// Counts the cases. A breach among them ends the schedule after this step.
+    mutating func demandOfNewestDecision(
+        _ judgements: [Judgement], about subject: JudgeTally.Subject
+    ) {
+        if let breach = coverage.judges.count(judgements, of: subject) {
             reference.failNewest(breach.promise, breach.text)
         }
     }
