@@ -213,7 +213,7 @@ let package = Package(
     targets: [
         domain, components, logs, manager, agents, interfaces, simulation, support,
         examples, benchmarks, testSupport, suites,
-    ].flatMap { $0 },
+    ].flatMap { $0 }.filter(isBuilt),
     swiftLanguageModes: [.v6],
     cxxLanguageStandard: .cxx17
 )
@@ -267,14 +267,27 @@ func settings(_ name: String, isRule: Bool = false) -> [SwiftSetting] {
     if isForTests() {
         let isOptimized = isRule || ["MusterModel", "MusterWire"].contains(name)
         let whole = ["-whole-module-optimization", "-num-threads", "2"]
-        settings.append(.unsafeFlags([isOptimized ? "-O" : "-Onone"] + whole))
+        // The compiler neither reads a module twice nor checks its own intermediate code.
+        let once = ["-no-emit-module-separately-wmo"]
+        let unverified = ["-Xfrontend", "-disable-llvm-verify", "-Xfrontend", "-sil-verify-none"]
+        let level = isOptimized ? "-Osize" : "-Onone"
+        settings.append(.unsafeFlags([level] + whole + once + unverified))
     }
     return settings
 }
 
-/// `scripts/test` and `scripts/run` set this variable for a debug build that is quick from nothing.
+/// `scripts/build` sets this variable for a debug build that is quick from nothing.
 /// It compiles each module as a whole, and optimizes those in which tests and simulations spend
 /// most of their time. Optimizing others takes longer than it saves.
 func isForTests() -> Bool { Context.environment["MUSTER_OPTIMIZED"] != nil }
+
+/// `scripts/build` leaves out what only `scripts/test --all` needs, unless it gets that option too.
+func isBuilt(_ target: Target) -> Bool {
+    let rare = [
+        "CBareKafka", "MusterBenchmarks", "muster-benchmarks", "BenchmarkTests", "MusterFuzzing",
+        "muster-fuzz", "MusterSimulationTests",
+    ]
+    return Context.environment["MUSTER_OPTIMIZED"] != "usual" || !rare.contains(target.name)
+}
 
 func linking() -> [LinkerSetting] { isForTests() ? [.unsafeFlags(["-use-ld=lld"])] : [] }

@@ -1,14 +1,12 @@
 """Tests of the systemd units of founders, on the machines of the guide for NATS or ZooKeeper. They need root."""
 import json
-import pathlib
 import re
 import unittest
 
-import systemd_machines
-from patience import wait_for
-from scenes import Scene, after
-
-MUSTER = pathlib.Path("muster")
+from etcd import systemd_machines
+from fixtures.built import MUSTER
+from fixtures.patience import wait_for
+from guides.scenes import Scene, after
 
 
 @unittest.skipIf(systemd_machines.lack(), systemd_machines.lack())

@@ -46,6 +46,7 @@ class Engine:
         (folder / "both.pem").write_text(self.key.read_text() + self.certificate.read_text())
         (folder / "password").write_text(PASSWORD + "\n")
         digest = base64.b64encode(hashlib.sha1(f"super:{PASSWORD}".encode()).digest()).decode()
+        # The settings are those of "nats.md" or "zookeeper.md".
         guide = (ROOT / f"docs/guides/{self.name}.md").read_text().replace(f"/etc/{self.name}/", f"{folder}/")
         guide = guide.replace("DIGEST", digest).replace("PASSWORD", PASSWORD)
         self.common = re.search(r"```conf\n(.*?)```", guide, re.DOTALL)[1] + self.more

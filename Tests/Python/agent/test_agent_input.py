@@ -1,73 +1,29 @@
-#!/usr/bin/env python3
-"""Tests agents with bad hooks, names and disks, with duplicates, without a node, and when a node leaves.
-
-  test_agent_input.py MUSTER       MUSTER is the built program
-"""
-import contextlib
+"""Tests agents with bad hooks, names and disks, with duplicates, without a node, and when a node leaves."""
 import http.server
-import json
 import os
 import pathlib
 import shutil
 import socket
-import sqlite3
 import subprocess
-import sys
 import threading
 import time
 import unittest
 
-import stoppable
-import test_agents
-import test_etcd
-from file_group import PROGRAM, FileGroup
-from fleet import rows
-from patience import PATIENCE, free_ports, wait_for
+import pytest
+from etcd import test_agents
+from fixtures.file_group import PROGRAM
+from fixtures.patience import PATIENCE, free_ports, wait_for
+from agent.harness import POLICY, FileMuster
+from etcd.harness import EtcdMuster
+from fixtures.built import MUSTER
+from fixtures.built import ROOT
 
-POLICY = ["--heartbeat-interval", "500ms", "--lease", "15s", "--observation-interval", "500ms", "--observation-age-max", "15s",
-          "--stabilization", "500ms", "--voters-min", "2", "--removal", "observe", "--change-limit", "20s"]
-
-
-class Muster(test_agents.Muster):
-    """A log and a manager, with agents of a group that consists of a file."""
-
-    def group(self, *voters, agents=None):
-        group = FileGroup(self.folder, voters)
-        for name in voters if agents is None else agents:
-            self.agents[name] = self.beside_file(name)
-        return group
-
-    def beside_file(self, name, *more):
-        return self.alone(name, "--hooks", self.folder / "hooks", *more)
-
-    def settled(self, *names):
-        self.wait("kv", *(f"node/{name}=member" for name in names), "group/g1=leader")
-        self.run("configure", "--cluster", "kv", *POLICY)
-        self.wait("kv", "group/g1=healthy")
-
-    def events(self, node):
-        return [event for decision in self.decisions(node) for event in decision["events"]]
-
-    def beats(self, node):
-        """The node's messages on the topic heartbeats."""
-        said = [json.loads(value) for _, value in rows(self.folder / "muster.db", "heartbeats")]
-        return [each for each in said if each["node"] == node]
-
-    def facts(self, kind, node):
-        """The node's facts of one kind, oldest first."""
-        with contextlib.closing(sqlite3.connect(f"file:{self.folder}/muster.db?mode=ro", uri=True)) as base:
-            found = base.execute("SELECT value FROM records WHERE topic = 'events' AND instr(headers, ?) ORDER BY offset",
-                                 (f"muster.{kind}.v".encode(),)).fetchall()
-        return [each for (value,) in found if (each := json.loads(value)).get("node") == node]
-
-    def outcomes(self, node, kind):
-        """The sentences of the events of one kind about the node, oldest first."""
-        return [event["sentence"] for event in self.events(node) if event["event"] == kind]
+pytestmark = pytest.mark.step("agents", "program")
 
 
 class HookTests(unittest.TestCase):
     def test_programs_that_others_may_change_or_that_lie_elsewhere_are_refused_and_change_nothing(self):
-        with Muster() as muster:
+        with FileMuster() as muster:
             group = muster.group("n1", "n2", "n3", "n4")
             muster.settled("n1", "n2", "n3", "n4")
             program = group.hooks / "removeMember"
@@ -86,7 +42,7 @@ class HookTests(unittest.TestCase):
 
     @unittest.skipUnless(os.geteuid() == 0, "only root can give a file away")
     def test_a_program_of_another_user_is_refused_and_changes_nothing(self):
-        with Muster() as muster:
+        with FileMuster() as muster:
             group = muster.group("n1", "n2", "n3", "n4")
             muster.settled("n1", "n2", "n3", "n4")
             os.chown(group.hooks / "removeMember", 65534, 65534)
@@ -101,7 +57,7 @@ class HookTests(unittest.TestCase):
         self.assertEqual(group.log, [])
 
     def test_a_folder_of_hooks_that_others_may_change_is_not_begun_with(self):
-        with Muster() as muster:
+        with FileMuster() as muster:
             group = muster.group("n1", agents=[])
             group.hooks.chmod(0o777)
             agent = muster.beside_file("n1")
@@ -123,7 +79,7 @@ class HookTests(unittest.TestCase):
         for what, before, behind, sentence in (
                 ("hangs", "", "", "took too long and was ended"), ("floods", "", flood, "wrote too much"),
                 ("prints no JSON", "echo '{\"index\": nonsense'; exit 3", "", "ended with 3")):
-            with self.subTest(what), Muster() as muster:
+            with self.subTest(what), FileMuster() as muster:
                 group = muster.group("n1", "n2", "n3", "n4", agents=["n2", "n3", "n4"])
                 (muster.folder / "good").mkdir()
                 shutil.copy(group.hooks / "removeMember", muster.folder / "good/removeMember")
@@ -142,7 +98,7 @@ class HookTests(unittest.TestCase):
                     wait_for(f"the child {child} is gone", lambda: not is_alive(int(child)))
 
     def test_an_agent_lives_on_when_observe_prints_no_observation(self):
-        with Muster() as muster:
+        with FileMuster() as muster:
             group = muster.group("n1")
             muster.wait("kv", "node/n1=member")
             # Successive cases have different sentences, because the agent does not repeat one.
@@ -164,7 +120,7 @@ class HookTests(unittest.TestCase):
         made = pathlib.Path("x")
         self.assertFalse(made.exists(), "there is an x already: this test would not see whether a shell made it")
         self.addCleanup(made.unlink, missing_ok=True)
-        with Muster() as muster:
+        with FileMuster() as muster:
             group = muster.group("n1", "n2", "n3")
             start = group.read()
             start["members"].update({name: "learner" for name in (trap, climber, option)})
@@ -187,7 +143,7 @@ class HookTests(unittest.TestCase):
 
 class LifeTests(unittest.TestCase):
     def test_an_agent_says_who_its_node_is_and_what_it_can_do(self):
-        with Muster() as muster:
+        with FileMuster() as muster:
             group = muster.group("n1")
             seen = []
             for start in ("1", "2"):
@@ -209,7 +165,7 @@ class LifeTests(unittest.TestCase):
             self.assertEqual({name: up["groups"][0]["capabilities"][name] for name in can}, can)
 
     def test_a_node_that_leaves_is_taken_out_and_only_then_goes(self):
-        with Muster() as muster:
+        with FileMuster() as muster:
             group = muster.group("n1", "n2", "n3", agents=["n1", "n2"])
             leaving = muster.beside_file("n3", "--leave")
             muster.settled("n1", "n2", "n3")
@@ -221,7 +177,7 @@ class LifeTests(unittest.TestCase):
             self.assertIn("was removed from the cluster", muster.text_of("n3"))
 
     def test_a_node_that_must_not_leave_stays_until_it_is_told_twice(self):
-        with Muster() as muster:
+        with FileMuster() as muster:
             group = muster.group("n1", "n2", agents=["n1"])
             leaving = muster.beside_file("n2", "--leave")
             muster.settled("n1", "n2")
@@ -234,7 +190,7 @@ class LifeTests(unittest.TestCase):
             self.assertEqual(leaving.wait(timeout=PATIENCE), 143)
 
     def test_of_two_agents_of_one_node_the_newer_wins_and_the_older_says_so_and_stops(self):
-        with Muster() as muster:
+        with FileMuster() as muster:
             muster.group("n1", "n2", "n3")
             muster.wait("kv", "node/n1=member", "node/n2=member", "node/n3=member")
             # One directory can have only one agent.
@@ -248,7 +204,7 @@ class LifeTests(unittest.TestCase):
             (moved / "group.json").symlink_to(muster.folder / "group.json")
             (moved / "n2").mkdir(mode=0o700)
             shutil.copy(muster.folder / "n2/muster-node", moved / "n2/muster-node")
-            muster.start("agent-newer", [test_etcd.MUSTER, "agent", "--cluster", "kv", "--node", "n2", "--data", moved / "n2",
+            muster.start("agent-newer", [MUSTER, "agent", "--cluster", "kv", "--node", "n2", "--data", moved / "n2",
                                          "--hooks", muster.folder / "hooks", "--beat-every", "500ms"])
             newer = muster.processes[-1]
             self.assertEqual(muster.agents["n2"].wait(timeout=PATIENCE), 6)
@@ -258,7 +214,7 @@ class LifeTests(unittest.TestCase):
             self.assertEqual(muster.ask("node", "n2", "--cluster", "kv")["start"], "2")
 
     def test_a_node_that_returns_at_once_with_an_empty_disk_needs_no_second_restart(self):
-        with Muster() as muster:
+        with FileMuster() as muster:
             muster.group("n1", "n2", "n3")
             muster.settled("n1", "n2", "n3")
             muster.run("configure", "--cluster", "kv", "--lease", "4s", "--observation-age-max", "4s")
@@ -273,7 +229,7 @@ class LifeTests(unittest.TestCase):
             self.assertNotIn("identityConflict", muster.run("status", "--cluster", "kv", "-o", "json", check=False).stdout)
 
     def test_what_only_a_person_can_mend_ends_with_6_what_may_pass_with_another_status_and_a_slip_costs_no_start(self):
-        with Muster() as muster:
+        with FileMuster() as muster:
             group = muster.group("n1", agents=["n1"])
             muster.wait("kv", "node/n1=up")
             muster.agents["n1"].terminate()
@@ -303,13 +259,13 @@ class LifeTests(unittest.TestCase):
     def test_an_agent_whose_disk_is_full_refuses_and_beats_and_goes_on_when_there_is_room(self):
         if subprocess.run(["unshare", "-rm", "true"], capture_output=True, timeout=PATIENCE).returncode:
             self.skipTest("this machine gives no namespace in which a small disk could be mounted")
-        with Muster() as muster:
+        with FileMuster() as muster:
             group = muster.group("n1", "n2", "n3", agents=["n2", "n3"])
             data = muster.folder / "n1"
             data.mkdir(mode=0o700)
             muster.start("agent-n1", [
                 "unshare", "-rm", "sh", "-c", f"mount -t tmpfs -o size=64k tmpfs '{data}' && exec \"$@\"", "sh",
-                test_etcd.MUSTER, "agent", "--cluster", "kv", "--node", "n1", "--data", data, "--hooks", group.hooks,
+                MUSTER, "agent", "--cluster", "kv", "--node", "n1", "--data", data, "--hooks", group.hooks,
                 "--beat-every", "500ms", "--observe-every", "300ms"])
             agent = muster.processes[-1]
             muster.settled("n1", "n2", "n3")
@@ -345,7 +301,7 @@ class KillTests(unittest.TestCase):
             time.sleep(0.02)
         open(os.environ["MUSTER_DATA"] + "-copied", "a").write(os.environ["MUSTER_COMMAND"] + "\\n")
 ''')
-        with Muster() as muster:
+        with FileMuster() as muster:
             group = muster.group("n1", "n2", "n3")
             muster.settled("n1", "n2", "n3")
             group.hook("syncGroup", slow)
@@ -401,12 +357,12 @@ class WatchTests(unittest.TestCase):
             def log_message(self, *_):
                 pass
 
-        with Muster() as muster, http.server.ThreadingHTTPServer(("127.0.0.1", 0), Health) as server:
+        with FileMuster() as muster, http.server.ThreadingHTTPServer(("127.0.0.1", 0), Health) as server:
             threading.Thread(target=server.serve_forever, daemon=True).start()
             # This port is reserved while it is closed.
             (port,) = free_ports(1)
             listener = socket.create_server(("127.0.0.1", port))
-            muster.start("watch", [test_etcd.MUSTER, "agent", "--cluster", "kv", "--observer", "probe", "--log-level", "info", "--watch-every", "200ms",
+            muster.start("watch", [MUSTER, "agent", "--cluster", "kv", "--observer", "probe", "--log-level", "info", "--watch-every", "200ms",
                                    "--watch", f"n1=tcp://127.0.0.1:{port}",
                                    "--watch", f"n2=http://127.0.0.1:{server.server_port}/health"])
             watcher = muster.processes[-1]
@@ -448,8 +404,8 @@ class WatchTests(unittest.TestCase):
 
 class EmbeddingTests(unittest.TestCase):
     def test_a_swift_program_runs_the_agent_of_its_node(self):
-        program = test_etcd.MUSTER.parent / "EmbeddedAgent"
-        with Muster() as muster:
+        program = MUSTER.parent / "EmbeddedAgent"
+        with FileMuster() as muster:
             group = muster.group("n1", "n2", "n3", agents=["n2", "n3"])
 
             def embedded(log):
@@ -468,8 +424,8 @@ class EmbeddingTests(unittest.TestCase):
 
 class ClientTests(unittest.TestCase):
     def test_a_swift_service_holds_a_lease_and_watches(self):
-        program = test_etcd.MUSTER.parent / "ClientService"
-        with Muster() as muster:
+        program = MUSTER.parent / "ClientService"
+        with FileMuster() as muster:
             muster.run("configure", "--cluster", "kv", *POLICY)
             muster.start("service", ["stdbuf", "-oL", program, muster.environment["MUSTER_LOG"], "kv", "n1", muster.folder / "n1"])
             service = muster.processes[-1]
@@ -483,19 +439,19 @@ class ClientTests(unittest.TestCase):
 class OutsideTests(unittest.TestCase):
     def test_what_the_examples_use_is_public(self):
         """The examples are compiled outside the package, where only the public interface is visible."""
-        build = test_etcd.MUSTER.parent
-        maps = [*build.glob("*.build/module.modulemap"), *(test_etcd.ROOT / "Sources/Support/SystemLibraries").glob("*/module.modulemap")]
-        clang = ["-I", test_etcd.ROOT / "Sources/Support/CSimdJSON/include", *(f"-fmodule-map-file={path}" for path in maps)]
+        build = MUSTER.parent
+        maps = [*build.glob("*.build/module.modulemap"), *(ROOT / "Sources/Support/SystemLibraries").glob("*/module.modulemap")]
+        clang = ["-I", ROOT / "Sources/Support/CSimdJSON/include", *(f"-fmodule-map-file={path}" for path in maps)]
         for example in ("client", "embedded", "embedded-agent"):
             done = subprocess.run(["swiftc", "-typecheck", "-swift-version", "6", "-I", build / "Modules",
                                    *(word for each in clang for word in ("-Xcc", each)),
-                                   test_etcd.ROOT / "examples" / example / "main.swift"], capture_output=True, text=True, timeout=PATIENCE)
+                                   ROOT / "examples" / example / "main.swift"], capture_output=True, text=True, timeout=PATIENCE)
             self.assertEqual((done.returncode, done.stderr), (0, ""), example)
 
 
 class CertificateTests(unittest.TestCase):
     def test_an_etcd_that_wants_certificates_of_its_clients_gets_the_agent_s_and_a_renewed_one_at_once(self):
-        with Muster() as muster:
+        with EtcdMuster() as muster:
             server = muster.lone_server()
             test_agents.AgentTests.certificates(self, muster.folder)
             for name in ("agent", "stranger"):
@@ -551,10 +507,3 @@ def is_alive(process):
         return ") Z " not in pathlib.Path(f"/proc/{process}/stat").read_text()
     except OSError:
         return False
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

@@ -1,11 +1,6 @@
-#!/usr/bin/env python3
-"""Tests with real servers of NATS that no copy counts without proof, and that no last copy goes without a person.
-
-  test_nats_copies.py MUSTER [TEST]      MUSTER is the built program
-"""
+"""Tests with real servers of NATS that no copy counts without proof, and that no last copy goes without a person."""
 import json
 import os
-import pathlib
 import re
 import shutil
 import signal
@@ -14,13 +9,16 @@ import sys
 import time
 import unittest
 
-import stoppable
-import test_ordinary_stores
-from patience import PATIENCE, wait_for
-from test_ordinary_stops import NatsStops
-from test_ordinary_stores import eventually
+import pytest
+from fixtures.built import MUSTER
+from fixtures.patience import PATIENCE, wait_for
+from runner import apart
 
-IN_NAMESPACE = "MUSTER_TEST_HAS_OWN_NETWORK"
+from agent.test_ordinary_stops import NatsStops
+from agent.test_ordinary_stores import eventually
+
+pytestmark = pytest.mark.step("nats-copies", "nats")
+
 
 
 class Copies(NatsStops):
@@ -40,34 +38,19 @@ class Copies(NatsStops):
         wait_for(f"a dry run allows {request}", lambda: self.muster_code(*request, "--dry-run") == 0, every=1)
 
     def muster_code(self, *words):
-        return subprocess.run([test_ordinary_stores.MUSTER, *words], env=self.environment, capture_output=True, check=False).returncode
+        return subprocess.run([MUSTER, *words], env=self.environment, capture_output=True, check=False).returncode
 
     def wait_for_protection(self, node, name):
         wait_for("Muster knows the stream", lambda: name in self.muster("remove", node.name, "--dry-run", code=None), every=1)
 
 
+@pytest.mark.apart(namespaces=apart.NETWORK)
 class SlowLink(Copies):
     """Each test runs in a network namespace of its own, whose link carries 1 MB in a second."""
     MESSAGE_BYTES, BATCH = 65536, 25
 
-    def run(self, result=None):
-        if IN_NAMESPACE not in os.environ:
-            self.setUp = lambda: None
-            setattr(self, self._testMethodName, self.run_in_namespace)
-            return unittest.TestCase.run(self, result)
-        return super().run(result)
-
-    def run_in_namespace(self):
-        if subprocess.run(["unshare", "-rn", "tc", "qdisc", "show"], capture_output=True, timeout=PATIENCE, check=False).returncode:
-            self.skipTest("this machine gives no network namespace with a slow link")
-        name = f"{type(self).__name__}.{self._testMethodName}"
-        inner = subprocess.Popen(["unshare", "-rn", sys.executable, __file__, test_ordinary_stores.MUSTER, name], env={**os.environ, IN_NAMESPACE: "1"})
-        # If this test is stopped, the inner one still has to end its servers.
-        self.addCleanup(inner.wait)
-        self.addCleanup(inner.terminate)
-        self.assertEqual(inner.wait(), 0)
-
     def setUp(self):
+        apart.require(apart.NETWORK)
         subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
         super().setUp()
         # Small batches leave room on the link for the heartbeats.
@@ -546,10 +529,3 @@ class CountTests(Copies, unittest.TestCase):
         self.request("$JS.API.STREAM.DELETE.single")
         self.assertTrue(self.reported(holder, "APP/single"))
         wait_for("nothing needs it any more", lambda: "APP/single" not in self.muster("remove", holder.name, "--dry-run", code=None), every=1)
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    test_ordinary_stores.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Tests how the hooks for NATS judge the answers of servers, and how they read its settings. No server runs.
-
-  test_nats_hook.py
-"""
+"""Tests how the hooks for NATS judge the answers of servers, and how they read its settings. No server runs."""
 import json
 import os
 import pathlib
@@ -381,8 +377,3 @@ class OldDataTests(unittest.TestCase):
             with mock.patch.dict(os.environ, variables):
                 service.set_aside("old")
         self.assertEqual({path.read_text() for path in DATA.rglob("old")}, {"only here", "third"})
-
-
-if __name__ == "__main__":
-    with FOLDER:
-        unittest.main()

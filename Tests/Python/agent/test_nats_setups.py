@@ -1,22 +1,19 @@
-#!/usr/bin/env python3
-"""Tests the installed hooks with real servers of NATS that are set up as people run them.
-
-  test_nats_setups.py MUSTER [TEST]      MUSTER is the built program
-"""
+"""Tests the installed hooks with real servers of NATS that are set up as people run them."""
 import json
 import os
-import pathlib
 import signal
 import subprocess
 import sys
 import unittest
 
-import stoppable
-import test_ordinary_stores
-from ordinary_stores import PASSWORD
-from patience import PATIENCE, wait_for
-from test_ordinary_stops import NatsStops
-from test_ordinary_stores import eventually
+import pytest
+from fixtures.patience import PATIENCE, wait_for
+
+from agent.ordinary_stores import PASSWORD
+from agent.test_ordinary_stops import NatsStops
+from agent.test_ordinary_stores import eventually
+
+pytestmark = pytest.mark.step("nats-setups", "nats")
 
 APP = f'{{ user: app, password: "{PASSWORD}" }}'
 GUEST = f', {{ user: guest, password: "{PASSWORD}" }}'
@@ -201,10 +198,3 @@ class ManyConsumersTests(NatsStops, unittest.TestCase):
             harms = json.loads(answer.stdout)["harms"]
             self.assertEqual([each["count"] for each in harms if each["kind"] == "consumer"], [self.COUNT])
         print(answer.stderr or "checkStop has counted them", file=sys.stderr)
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    test_ordinary_stores.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

@@ -1,26 +1,21 @@
-#!/usr/bin/env python3
 """Tests that the members and settings of each real engine stay as people have made them while Muster only observes.
-
-  test_only_observing.py MUSTER [TEST]      MUSTER is the built program; the test of Kafka needs KAFKA_HOME
 
 Each engine goes through the same story, first without a policy and then with one that observes: a machine is away for longer
 than the removal delay, and returns.
 """
 import json
-import pathlib
-import sys
 import unittest
 
-import stoppable
-import test_agents
-import test_etcd
-import test_kraft_controllers
-import test_ordinary_stores
-import test_rabbitmq
-from agents import Members, post
-from ordinary_stores import Nats, ZooKeeper
-from patience import free_ports, wait_for
-from rabbit_cluster import RabbitCluster
+import pytest
+from etcd.agents import Members, post
+from etcd.harness import EtcdMuster
+from fixtures.patience import free_ports, wait_for
+from kafka_controllers import test_kraft_controllers
+from rabbitmq.harness import RabbitMuster, record, replicas_of_stream
+from rabbitmq.rabbit_cluster import RabbitCluster
+
+from agent import test_ordinary_stores
+from agent.ordinary_stores import Nats, ZooKeeper
 
 OBSERVING = ["--join-policy", "open", "--voters-min", "1", "--heartbeat-interval", "1s", "--lease", "4s", "--removal-delay", "12s",
              *(word for kind in ("join", "promotion", "removal", "replacement", "placement") for word in (f"--{kind}", "observe"))]
@@ -48,6 +43,7 @@ class Story:
         self.assertEqual([row["sentence"] for row in rows() if row["event"] in ("commandIssued", "addressAsked")], [])
 
 
+@pytest.mark.step("etcd-observing", "etcd")
 class EtcdTests(Story, unittest.TestCase):
     def text(self, *words):
         return self.muster.run(*words, "--cluster", "kv").stdout
@@ -72,7 +68,7 @@ class EtcdTests(Story, unittest.TestCase):
         wait_for("status names the request", lambda: f"muster readdress {self.away.name}" in self.muster.run("status", check=False).stdout)
 
     def test_nothing_changes(self):
-        self.etcd, self.muster = self.enterContext(Members(3)), self.enterContext(test_agents.Muster())
+        self.etcd, self.muster = self.enterContext(Members(3)), self.enterContext(EtcdMuster())
         self.away, expected = self.etcd.servers[2], self.facts()
         for server in self.etcd.servers:
             self.muster.beside(self.etcd, server)
@@ -80,6 +76,7 @@ class EtcdTests(Story, unittest.TestCase):
         self.tell(expected, self.away.name)
 
 
+@pytest.mark.step("rabbitmq-observing", "rabbitmq")
 class RabbitTests(Story, unittest.TestCase):
     def text(self, *words):
         return self.muster.run(*words, "--cluster", "mq").stdout
@@ -88,8 +85,8 @@ class RabbitTests(Story, unittest.TestCase):
         first = self.cluster.brokers[0]
         definitions = first.ask("definitions")
         own = [each for each in definitions["global_parameters"] if "muster-disk" not in each["name"]]
-        members = first.evaluate(f"maps:get(nodes, amqqueue:get_type_state({test_rabbitmq.record('orders')}))")
-        return (first.peers(), sorted(members), test_rabbitmq.replicas_of_stream(first), own,
+        members = first.evaluate(f"maps:get(nodes, amqqueue:get_type_state({record('orders')}))")
+        return (first.peers(), sorted(members), replicas_of_stream(first), own,
                 [sorted(map(str, definitions[part])) for part in ("queues", "policies", "parameters", "users", "permissions")])
 
     def leave(self):
@@ -102,7 +99,7 @@ class RabbitTests(Story, unittest.TestCase):
         self.muster.beside(self.away)
 
     def test_nothing_changes(self):
-        self.cluster, self.muster = self.enterContext(RabbitCluster(3)), self.enterContext(test_rabbitmq.Muster())
+        self.cluster, self.muster = self.enterContext(RabbitCluster(3)), self.enterContext(RabbitMuster())
         first, _, self.away = self.cluster.brokers
         first.declare(["orders"])
         first.ask("queues/%2F/stream", {"durable": True, "arguments": {"x-queue-type": "stream"}}, "PUT")
@@ -117,9 +114,11 @@ class RabbitTests(Story, unittest.TestCase):
         self.muster.wait("mq", f"node/{self.away.name}=removed")
         self.leave()
         self.muster.wait("mq", f"node/{self.away.name}=down")
-        self.assertEqual((first.peers(), test_rabbitmq.replicas_of_stream(first)), (expected[0], expected[2]))
+        self.assertEqual((first.peers(), replicas_of_stream(first)), (expected[0], expected[2]))
 
 
+@pytest.mark.step("kafka-observing", "controllers")
+@pytest.mark.kafka
 class KafkaTests(Story, test_kraft_controllers.ControllerCase):
     def text(self, *words):
         return self.muster.run(*words).stdout
@@ -173,6 +172,7 @@ class HookedStory(Story, test_ordinary_stores.Servers):
         self.tell(self.expected, "n3")
 
 
+@pytest.mark.step("nats-observing", "nats")
 class NatsTests(HookedStory, unittest.TestCase):
     kind = Nats
 
@@ -183,14 +183,10 @@ class NatsTests(HookedStory, unittest.TestCase):
         return self.engine.size(first), streams
 
 
+@pytest.mark.step("zookeeper-observing", "zookeeper")
 class ZooKeeperTests(HookedStory, unittest.TestCase):
     kind = ZooKeeper
 
     def members(self):
         with self.engine.connect(self.nodes["n1"]) as client:
             return client.get("/zookeeper/config")[0]
-
-
-if __name__ == "__main__":
-    test_etcd.MUSTER = test_ordinary_stores.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

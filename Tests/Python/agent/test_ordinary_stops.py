@@ -1,21 +1,15 @@
-#!/usr/bin/env python3
-"""Tests permits and the hook checkStop with real servers of ZooKeeper and NATS.
-
-  test_ordinary_stops.py MUSTER [TEST]      MUSTER is the built program
-"""
+"""Tests permits and the hook checkStop with real servers of ZooKeeper and NATS."""
 import json
 import os
-import pathlib
 import re
 import signal
-import sys
 import unittest
 
-import stoppable
-import test_ordinary_stores
-from ordinary_stores import Nats, ZooKeeper
-from patience import PATIENCE, wait_for
-from test_ordinary_stores import Servers, eventually
+import pytest
+from fixtures.patience import PATIENCE, wait_for
+
+from agent.ordinary_stores import Nats, ZooKeeper
+from agent.test_ordinary_stores import Servers, eventually
 
 
 class Stops(Servers):
@@ -155,6 +149,7 @@ class Permits(Stops):
         return json.loads(wait_for("the hook answers", lambda: self.ask_hook(node).stdout, every=1))["harms"]
 
 
+@pytest.mark.step("zookeeper-stops", "zookeeper")
 class ZooKeeperTests(Permits, Restarts, unittest.TestCase):
     kind, group_of_engine = ZooKeeper, "ensemble"
 
@@ -177,6 +172,7 @@ class NatsStops(Stops):
         return self.ask(lambda client: self.engine.ask(client, subject, body))
 
 
+@pytest.mark.step("nats-stops", "nats")
 class NatsTests(NatsStops, Permits, Restarts, unittest.TestCase):
     def test_a_single_copy_pauses_on_disk_and_is_lost_in_memory(self):
         self.begin()
@@ -203,10 +199,3 @@ class NatsTests(NatsStops, Permits, Restarts, unittest.TestCase):
         holder.server.wait()
         # In the last reports, the server still runs.
         self.permit(holder, "--wait")
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    test_ordinary_stores.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

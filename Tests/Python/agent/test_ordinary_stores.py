@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Tests the installed hooks with real servers of ZooKeeper and NATS, and with the settings of their guides.
-
-  test_ordinary_stores.py MUSTER [TEST]      MUSTER is the built program
-"""
+"""Tests the installed hooks with real servers of ZooKeeper and NATS, and with the settings of their guides."""
 import contextlib
 import itertools
 import json
@@ -16,13 +12,14 @@ import threading
 import unittest
 import warnings
 
-import released
-import status_answer
-import stoppable
-from neighbours import Neighbours
-from ordinary_stores import PASSWORD, ROOT, Nats, ZooKeeper
-from patience import PATIENCE, free_ports, wait_for
-from scratch import scratch_folder
+import pytest
+from fixtures import released, status_answer
+from fixtures.built import MUSTER
+from fixtures.neighbours import Neighbours
+from fixtures.patience import PATIENCE, free_ports, wait_for
+from fixtures.scratch import scratch_folder
+
+from agent.ordinary_stores import PASSWORD, ROOT, Nats, ZooKeeper
 
 # The setting `stop`. It ends the server that the hooks have started, or else that of a founder.
 STOP = """for number in $(cat "$MUSTER_STATE/lock" "$MUSTER_DATA/../pid" 2>/dev/null); do
@@ -324,6 +321,7 @@ class Story(Servers):
         self.assertEqual([line for line in result["unchecked"] if not line.startswith("never")], [])
 
 
+@pytest.mark.step("zookeeper-story", "zookeeper")
 class ZooKeeperTests(Story, unittest.TestCase):
     kind = ZooKeeper
 
@@ -332,6 +330,7 @@ class ZooKeeperTests(Story, unittest.TestCase):
         self.assertEqual([each.partition(":")[0] for each in found if "/serverStart" in each], ["of a stopped server"])
 
 
+@pytest.mark.step("nats-story", "nats")
 class NatsTests(Story, unittest.TestCase):
     kind = Nats
 
@@ -365,10 +364,3 @@ class NatsTests(Story, unittest.TestCase):
     def test_the_check_finds_a_start_that_adds_a_voter_and_says_it_once(self):
         found = self.invent(('"votesOnStart": True', '"learnersMax": 0'))
         self.assertEqual([sum(words in each for each in found) for words in ("has added a voter", "what the capabilities say")], [1, 1])
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

@@ -1,24 +1,22 @@
-#!/usr/bin/env python3
-"""Tests the example of a node without an agent: which commands it carries out, what it reports, and a whole cluster of such nodes.
-
-  test_own_agent.py MUSTER      MUSTER is the built program; MUSTER_TEST_KAFKA names a Kafka (host:port)
-"""
+"""Tests the example of a node without an agent: which commands it carries out, what it reports, and a whole cluster of such nodes."""
 import json
 import os
-import pathlib
 import subprocess
 import sys
 import time
 import unittest
 
+import pytest
 import confluent_kafka
 
-import schemas
-import stoppable
-import test_managers
-from patience import PATIENCE, closed_port, wait_for
-from scratch import scratch_folder
-from test_own_store import EXAMPLE, run_example
+from fixtures import schemas
+from manager import test_managers
+from fixtures.patience import PATIENCE, closed_port, wait_for
+from fixtures.scratch import scratch_folder
+from agent.test_own_store import EXAMPLE, run_example
+from fixtures.built import MUSTER
+
+pytestmark = [pytest.mark.step("kafka-own-store", "kafka"), pytest.mark.kafka]
 
 # A hook that leads a group of three voters, one of which is silent. A command ends with the exit code in its member `group`.
 HOOK = """#!/usr/bin/python3
@@ -43,7 +41,7 @@ class CommandTests(unittest.TestCase):
     def setUp(self):
         self.folder = self.enterContext(scratch_folder("muster-own-agent-"))
         self.log = test_managers.Kafka(self.folder)
-        subprocess.run([test_managers.MUSTER, "topics", "create", "--log", self.log.url], check=True, timeout=PATIENCE,
+        subprocess.run([MUSTER, "topics", "create", "--log", self.log.url], check=True, timeout=PATIENCE,
                        stdout=subprocess.DEVNULL)
         self.hook = self.folder / "hook"
         self.hook.write_text(HOOK)
@@ -140,11 +138,4 @@ class CommandTests(unittest.TestCase):
 
 class ClusterTests(unittest.TestCase):
     def test_a_group_of_nodes_without_agents_grows_and_replaces_a_lost_node(self):
-        run_example(self, test_managers.MUSTER, EXAMPLE / "node.py", MUSTER_LOG=test_managers.Kafka(None).url)
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2 or not test_managers.KAFKA:
-        sys.exit(__doc__)
-    test_managers.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()
+        run_example(self, MUSTER, EXAMPLE / "node.py", MUSTER_LOG=test_managers.Kafka(None).url)

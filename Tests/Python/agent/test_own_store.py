@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Tests the example of a store with hooks of its own, and `muster agent --check` with ten mistakes in these hooks.
-
-  test_own_store.py MUSTER       MUSTER is the built program
-"""
+"""Tests the example of a store with hooks of its own, and `muster agent --check` with ten mistakes in these hooks."""
 import contextlib
 import json
 import os
@@ -16,13 +12,15 @@ import tempfile
 import unittest
 import urllib.request
 
-import stoppable
-from patience import PATIENCE, free_ports, wait_for
-from scratch import scratch_folder
+import pytest
+from fixtures.patience import PATIENCE, free_ports, wait_for
+from fixtures.scratch import scratch_folder
+from fixtures.built import MUSTER
+
+pytestmark = pytest.mark.step("own-store", "program")
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 EXAMPLE = ROOT / "examples/replicated-store"
-MUSTER = "muster"
 LIMIT = "60s"
 
 # Each mistake: the hook that breaks a promise, a part of the sentence about it, and the changed lines of the program.
@@ -173,10 +171,3 @@ class ExampleTests(unittest.TestCase):
 
     def test_a_swift_program_takes_the_place_of_the_agent(self):
         run_example(self, MUSTER, MUSTER.parent / "EmbeddedAgent")
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

@@ -1,16 +1,12 @@
-#!/usr/bin/env python3
-"""Tests that the agent of a blank node reports what its hook checkStart says, for the engines besides etcd. No server runs.
-
-  test_start_check.py MUSTER      MUSTER is the built program
-"""
-import pathlib
-import sys
+"""Tests that the agent of a blank node reports what its hook checkStart says, for the engines besides etcd. No server runs."""
 import unittest
 
-import stoppable
-import test_etcd
-from patience import closed_port, wait_for
-from test_etcd import Muster
+import pytest
+from fixtures.built import MUSTER
+from fixtures.muster import Muster
+from fixtures.patience import closed_port, wait_for
+
+pytestmark = pytest.mark.step("start-check", "program")
 
 HOOKS = {
     "observe": """echo '{"blank":true}'""",
@@ -32,7 +28,7 @@ class StartCheckTests(unittest.TestCase):
             (self.hooks / name).chmod(0o755)
 
     def assert_is_checked(self, node: str, *options: str) -> None:
-        self.muster.start("agent", [test_etcd.MUSTER, "agent", "--cluster", "kv", "--node", node, "--data", self.data,
+        self.muster.start("agent", [MUSTER, "agent", "--cluster", "kv", "--node", node, "--data", self.data,
                                     "--hooks", self.hooks, *options])
         self.muster.wait("kv", f"node/{node}=up")
 
@@ -63,10 +59,3 @@ class StartCheckTests(unittest.TestCase):
                                "--etcd-listen", "localhost", check=False)
         self.assertEqual(done.returncode, 64)
         self.assertIn("--etcd-listen needs an IP address", done.stderr)
-
-
-if __name__ == "__main__":
-    if len(sys.argv) != 2:
-        sys.exit(__doc__)
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop()).resolve()
-    stoppable.main()

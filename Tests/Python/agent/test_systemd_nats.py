@@ -1,24 +1,20 @@
-#!/usr/bin/env python3
-"""Follows the guide for NATS on machines with systemd, whose first servers run with Debian's own unit. It needs root.
-
-  test_systemd_nats.py MUSTER [TEST]      MUSTER is the built program
-"""
-import pathlib
+"""Follows the guide for NATS on machines with systemd, whose first servers run with Debian's own unit. It needs root."""
 import re
 import shutil
 import subprocess
-import sys
 import unittest
 
-import founder_units
-import stoppable
-import systemd_machines
-import test_etcd
-from etcd_machines import Authority
-from patience import wait_for
-from step import ROOT
-from systemd_machines import SHARED, UNITS, Site
-from test_etcd import Muster
+import pytest
+from etcd import systemd_machines
+from etcd.etcd_machines import Authority
+from etcd.systemd_machines import SHARED, UNITS, Site
+from fixtures.built import MUSTER, ROOT
+from fixtures.muster import Muster
+from fixtures.patience import wait_for
+
+from agent import founder_units
+
+pytestmark = pytest.mark.step("nats-systemd", "nats")
 
 COMMON, SETTINGS = re.findall(r"```(?:conf|ini)\n(.*?)```", (ROOT / "docs/guides/nats.md").read_text(), re.DOTALL)
 COMMANDS = re.findall(r"`(\w+ = systemctl .*?)`", (ROOT / "docs/guides/hooks.md").read_text())
@@ -29,7 +25,7 @@ SERVER = "muster-server@var-lib-nats"
 class SystemdTests(unittest.TestCase):
     def machine(self, site, authority, name):
         machine = site.new_machine()
-        subprocess.run([ROOT / "packaging/install", test_etcd.MUSTER, machine.folder], check=True, capture_output=True)
+        subprocess.run([ROOT / "packaging/install", MUSTER, machine.folder], check=True, capture_output=True)
         for unit in [*(machine.folder / "usr/lib/systemd/system").iterdir(), UNITS / "nats-server.service"]:
             shutil.copy(unit, machine.folder / "units")
         authority.issue(machine, "/etc/nats/cert.pem", "/etc/nats/key.pem")
@@ -50,7 +46,7 @@ class SystemdTests(unittest.TestCase):
         return machine
 
     def test_a_new_machine_replaces_a_founder_and_returns_after_a_reboot(self):
-        with Muster() as muster, Site(muster.folder, test_etcd.MUSTER) as site:
+        with Muster() as muster, Site(muster.folder, MUSTER) as site:
             # The agents share the manager's log as another user.
             for file in [muster.folder, *muster.folder.glob("muster.db*")]:
                 file.chmod(0o777)
@@ -80,10 +76,3 @@ class FounderTests(founder_units.FounderUnits, unittest.TestCase):
     def test_an_outdated_guard_is_a_problem_with_a_repair(self):
         self.founder.run(f"sed -i '/_meta_/,$d' /etc/systemd/system/{self.unit}.service.d/muster-mayStart")
         self.follow_advice(self.founder, "outdated guard")
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    test_etcd.MUSTER = founder_units.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

@@ -1,25 +1,23 @@
-#!/usr/bin/env python3
 """Tests that each TLS client trusts only the authorities that it was given.
-
-  test_trust.py MUSTER       MUSTER is the built program
 
 The server's authority is one of the system's. The tests run in a mount namespace, so the real ones stay as they are.
 """
-import os
 import pathlib
 import socket
 import ssl
 import subprocess
-import sys
 import threading
 import unittest
 
-import test_etcd
-import test_kraft
-from patience import wait_for
+import pytest
+from fixtures.built import MUSTER
+from fixtures.patience import wait_for
+from kafka_controllers.harness import KraftMuster
+from runner import apart
+
+pytestmark = pytest.mark.step("tls-trust", "program")
 
 SYSTEM = pathlib.Path("/etc/ssl/certs")
-INSIDE = "MUSTER_TEST_NAMESPACE"
 
 
 class Server:
@@ -46,10 +44,11 @@ class Server:
                     self.trusted.append(False)
 
 
-@unittest.skipUnless(INSIDE in os.environ, "this machine gives no namespace in which the authorities could be replaced")
+@pytest.mark.apart(namespaces=apart.MOUNTS)
 class TrustTests(unittest.TestCase):
     def setUp(self):
-        self.muster = self.enterContext(test_kraft.Muster())
+        apart.require(apart.MOUNTS)
+        self.muster = self.enterContext(KraftMuster())
         self.folder = self.muster.folder
         for name in ("private", "public"):
             self.openssl("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", f"/CN={name}", "-addext", "subjectAltName=IP:127.0.0.1",
@@ -82,7 +81,7 @@ class TrustTests(unittest.TestCase):
                 self.assertEqual(set(server.trusted), {name == "system"})
 
     def agent(self, name, *options):
-        self.muster.start(name, [test_etcd.MUSTER, "agent", "--cluster", name, *options])
+        self.muster.start(name, [MUSTER, "agent", "--cluster", name, *options])
 
     def test_the_agent_of_a_kafka_controller(self):
         self.check(lambda name, address, setting: self.muster.beside(name, 1, address, f"security.protocol=SSL\n{setting}\n"), "",
@@ -103,14 +102,6 @@ class TrustTests(unittest.TestCase):
 
     def test_the_log_on_kafka(self):
         def start(name, address, setting):
-            self.muster.start(name, [test_etcd.MUSTER, "manager", "--log", f"kafka://{address}/muster", "-X", "security.protocol=ssl", *setting])
+            self.muster.start(name, [MUSTER, "manager", "--log", f"kafka://{address}/muster", "-X", "security.protocol=ssl", *setting])
 
         self.check(start, [], file=["-X", f"ssl.ca.location={self.private}"], inline=["-X", f"ssl.ca.pem={self.private.read_text()}"])
-
-
-if __name__ == "__main__":
-    NAMESPACE = ["unshare", "--map-root-user", "--mount"]
-    if INSIDE not in os.environ and SYSTEM.is_dir() and subprocess.run([*NAMESPACE, "true"], capture_output=True, check=False).returncode == 0:
-        os.execvpe(NAMESPACE[0], [*NAMESPACE, sys.executable, *sys.argv], {**os.environ, INSIDE: "1"})
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    unittest.main(verbosity=2)

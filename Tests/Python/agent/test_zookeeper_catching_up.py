@@ -1,23 +1,20 @@
-#!/usr/bin/env python3
-"""Shows how real servers of ZooKeeper lose writes while one catches up, and tests what the hooks do against it.
-
-  test_zookeeper_catching_up.py MUSTER [TEST]      MUSTER is the built program
-"""
+"""Shows how real servers of ZooKeeper lose writes while one catches up, and tests what the hooks do against it."""
 import functools
 import json
-import pathlib
 import re
 import subprocess
-import sys
 import unittest
 
-import stoppable
-import test_ordinary_stores
-from ordinary_stores import ZooKeeper, class_path
-from patience import free_ports, wait_for
-from test_ordinary_stops import Stops
-from test_ordinary_stores import Servers, eventually
-from zookeeper_relay import Relay
+import pytest
+from fixtures.built import MUSTER
+from fixtures.patience import free_ports, wait_for
+
+from agent.ordinary_stores import ZooKeeper, class_path
+from agent.test_ordinary_stops import Stops
+from agent.test_ordinary_stores import Servers, eventually
+from agent.zookeeper_relay import Relay
+
+pytestmark = pytest.mark.step("zookeeper-catching-up", "zookeeper")
 
 LINE = "forceSnapshotSync=true"
 WRITES = {f"w{number}" for number in range(20)}
@@ -113,7 +110,7 @@ class HookTests(Stops, unittest.TestCase):
         """While the founders lack a setting that they need, that is the only problem."""
         if release() >= (3, 9, 4) or LINE in self.engine.of_founders:
             return super().has_expected_status()
-        answer = subprocess.run([test_ordinary_stores.MUSTER, "status", "-o", "json"], env=self.environment, capture_output=True, check=False)
+        answer = subprocess.run([MUSTER, "status", "-o", "json"], env=self.environment, capture_output=True, check=False)
         problems = json.loads(answer.stdout or "{}").get("problems")
         return answer.returncode != 0 and problems and all(LINE in each["sentence"] for each in problems)
 
@@ -211,10 +208,3 @@ class OverlapTests(Stops, unittest.TestCase):
         leader = self.nodes[self.group()["leader"]]
         self.assert_waits(f"permit of {leader.name}", leader, "promoteMember", MUSTER_NODE="n4", MUSTER_ID="4",
                           MUSTER_PERMITTED=json.dumps([leader.name]))
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    test_ordinary_stores.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """What the ZooKeeper hooks believe of a server whose process they cannot see. It needs no server."""
 import importlib
 import os
@@ -61,7 +60,3 @@ class HiddenServerTests(unittest.TestCase):
         for text in advice:
             self.assertIn("initLimit", text)
             self.assertLess(len(text.encode()), 500, text)
-
-
-if __name__ == "__main__":
-    unittest.main(verbosity=2)

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Which voters the ZooKeeper hooks report as unreached. Sockets on the loopback interface stand for the servers."""
 import importlib
 import os
@@ -11,7 +10,7 @@ import threading
 import unittest
 from unittest import mock
 
-from patience import closed_port
+from fixtures.patience import closed_port
 
 HOOKS = pathlib.Path(__file__).resolve().parents[3] / "packaging/hooks/zookeeper"
 
@@ -66,7 +65,3 @@ class LinkTests(unittest.TestCase):
             self.assertEqual([self.unreached(self.dead), self.unreached(self.follower)], [["2"], ["2"]])
             clock.return_value += self.links.SECONDS_BETWEEN_CHECKS
             self.assertEqual(self.unreached(self.follower), [])
-
-
-if __name__ == "__main__":
-    unittest.main()

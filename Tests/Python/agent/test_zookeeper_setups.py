@@ -1,22 +1,18 @@
-#!/usr/bin/env python3
-"""Tests the installed hooks with real servers of ZooKeeper that are set up as people run them.
-
-  test_zookeeper_setups.py MUSTER [TEST]      MUSTER is the built program
-"""
+"""Tests the installed hooks with real servers of ZooKeeper that are set up as people run them."""
 import json
-import pathlib
 import socket
 import ssl
-import sys
 import unittest
 
-import founder_units
-import stoppable
-import test_ordinary_stores
-from ordinary_stores import ZooKeeper
-from patience import wait_for
-from test_ordinary_stops import Stops
-from test_ordinary_stores import eventually
+import pytest
+from fixtures.patience import wait_for
+
+from agent import founder_units
+from agent.ordinary_stores import ZooKeeper
+from agent.test_ordinary_stops import Stops
+from agent.test_ordinary_stores import eventually
+
+pytestmark = pytest.mark.step("zookeeper-setups", "zookeeper")
 
 PLACEHOLDER = "replace this text with the cluster-unique zookeeper's instance id (1-255)\n"
 
@@ -152,6 +148,7 @@ class SetupTests(Stops, unittest.TestCase):
         self.assertIn("groups or weights", self.permit(self.nodes["n1"], code=6))
 
 
+@pytest.mark.step("zookeeper-systemd", "zookeeper")
 class FounderTests(founder_units.FounderUnits, unittest.TestCase):
     engine = unit = "zookeeper"
 
@@ -172,10 +169,3 @@ class FounderTests(founder_units.FounderUnits, unittest.TestCase):
         wait_for("the stop is reported", lambda: self.manager.run("muster replace z1 --with z1 --dry-run", check=False).returncode == 0, every=1)
         self.manager.run("muster replace z1 --with z1 --timeout 5m")
         self.assertEqual(self.founder.state("muster-server@var-lib-zookeeper"), "active")
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    test_ordinary_stores.MUSTER = founder_units.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

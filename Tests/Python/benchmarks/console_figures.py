@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Measures the web console with many clusters, and prints one line per figure.
 
-  console_figures.py MUSTER [--clusters 1000] [--streams 1000] [--log URL]
+  scripts/python -m benchmarks.console_figures MUSTER [--clusters 1000] [--streams 1000] [--log URL]
 
 Without --log it first creates a log of clusters with nine nodes and four groups, which takes a while.
 """
@@ -21,8 +20,8 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-from browser import Browser
-from patience import free_ports, wait_for
+from serving.browser import Browser
+from fixtures.patience import free_ports, wait_for
 
 # There are no heartbeats. The long lease keeps the nodes up.
 POLICY = {"lease": "1800000", "heartbeatInterval": "600000", "removalDelay": "14400000", "observationAgeMax": "1800000"}

@@ -1,8 +1,7 @@
-#!/usr/bin/env python3
 """Measures agents beside real brokers of RabbitMQ, for docs/BENCHMARKS.md.
 
-  rabbit_figures.py MUSTER repair [QUEUES] [MOVES]     how long queues wait for a new replica after the death of a broker
-  rabbit_figures.py MUSTER rest [QUEUES] [BROKERS]     the processor time of an agent when nothing happens
+  scripts/python -m benchmarks.rabbit_figures repair [QUEUES] [MOVES]     how long queues wait for a new replica after the death of a broker
+  scripts/python -m benchmarks.rabbit_figures rest [QUEUES] [BROKERS]     the processor time of an agent when nothing happens
 """
 import datetime
 import os
@@ -10,10 +9,9 @@ import pathlib
 import sys
 import time
 
-import test_etcd
-from patience import PATIENCE, wait_for
-from rabbit_cluster import RabbitCluster
-from test_rabbitmq import Muster, children
+from fixtures.patience import STORY_LIMIT, wait_for
+from rabbitmq.rabbit_cluster import RabbitCluster
+from rabbitmq.harness import RabbitMuster, children
 
 SECONDS = 60
 
@@ -26,7 +24,7 @@ def declare(broker, count):
 
 def repair(count=200, moves=10):
     """All queues have a replica on the broker that dies, and a fourth broker is empty. Agents have their default intervals."""
-    with RabbitCluster(3) as cluster, Muster() as muster:
+    with RabbitCluster(3) as cluster, RabbitMuster() as muster:
         muster.intervals = []
         declare(cluster.brokers[0], count)
         fourth = cluster.new_broker()
@@ -48,7 +46,7 @@ def repair(count=200, moves=10):
         muster.run("configure", "--cluster", "mq", "--placement", "act")
         rest = {broker.name for broker in cluster.brokers if broker != victim}
         wait_for("every queue has a new replica", lambda: all({*voters} == rest for voters in muster.voters().values()),
-                 seconds=2 * PATIENCE, every=10)
+                 seconds=STORY_LIMIT, every=10)
 
         def repaired():
             """The end of the first move of all queues. Leaders move afterwards, which is no part of the repair."""
@@ -83,7 +81,7 @@ def shares(processes):
 
 def rest(count=2000, size=3):
     """The first broker leads all queues. Agents have their default intervals."""
-    with RabbitCluster(size) as cluster, Muster() as muster:
+    with RabbitCluster(size) as cluster, RabbitMuster() as muster:
         declare(cluster.brokers[0], count)
         brokers = {f"broker {broker.name}": family(broker.process.pid) for broker in cluster.brokers}
         # What follows the declaration is over.
@@ -105,7 +103,6 @@ def rest(count=2000, size=3):
 
 
 if __name__ == "__main__":
-    if len(sys.argv) < 3 or sys.argv[2] not in ("repair", "rest"):
+    if len(sys.argv) < 2 or sys.argv[1] not in ("repair", "rest"):
         sys.exit(__doc__)
-    test_etcd.MUSTER = pathlib.Path(sys.argv[1]).resolve()
-    {"repair": repair, "rest": rest}[sys.argv[2]](*map(int, sys.argv[3:]))
+    {"repair": repair, "rest": rest}[sys.argv[1]](*map(int, sys.argv[2:]))

@@ -2,16 +2,14 @@
 import contextlib
 import json
 import os
-import pathlib
 import shutil
 import signal
-import subprocess
 import threading
 import time
 import urllib.request
 
-from etcd_cluster import NO_ANSWER, EtcdCluster
-from patience import PATIENCE, wait_for
+from etcd.etcd_cluster import NO_ANSWER, EtcdCluster
+from fixtures.patience import PATIENCE, wait_for
 
 # The beginning of each hook. A test can add shell code: the hook reads a file with this name once and runs it.
 BEGINNING = """#!/bin/sh

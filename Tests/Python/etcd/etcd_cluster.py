@@ -1,8 +1,7 @@
-#!/usr/bin/env python3
 """A real etcd cluster in its own directory, on free ports of the loopback interface.
 
 As a program it prints each server's name, client URL, peer URL and pid. SIGTERM or SIGINT stops the servers:
-  etcd_cluster.py [COUNT]
+  scripts/python -m etcd.etcd_cluster [COUNT]
 
 MUSTER_TEST_ETCD names a directory with another etcd than the one on the PATH, for all tests that use this file.
 """
@@ -17,8 +16,8 @@ import sys
 import tempfile
 import urllib.request
 
-from neighbours import Neighbours
-from patience import PATIENCE, free_ports, wait_for
+from fixtures.neighbours import Neighbours
+from fixtures.patience import PATIENCE, free_ports, wait_for
 
 # The default of etcdctl is 5 s. If a busy machine needs longer, etcd carries out the change nevertheless, and refuses its
 # repetition. Longer waits are no use: a change that is lost in an election is never answered.

@@ -3,8 +3,9 @@ import pathlib
 import shutil
 import subprocess
 
-from neighbours import Neighbours
-from systemd_machines import Machine
+from fixtures.neighbours import Neighbours
+
+from etcd.systemd_machines import Machine
 
 ETCDCTL = "etcdctl --endpoints https://10.0.0.1:2379 --cacert /etc/etcd/ca.pem --cert /etc/etcd/client.pem --key /etc/etcd/client-key.pem"
 TLS = """ETCD_CERT_FILE=/etc/etcd/server.pem

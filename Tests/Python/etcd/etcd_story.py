@@ -1,21 +1,14 @@
 """The parts of an etcd test: a manager, agents, a writing client, delayed calls, and killed processes."""
 import contextlib
 import datetime
-import json
-import os
 import re
-import signal
 import sys
 import time
-import uuid
 
-import test_agents
-import test_etcd
-import test_managers
-from agents import Members, Writer
-from fleet import rows
-from passage import Meeting, Passages
-from patience import PATIENCE, wait_for
+from etcd.agents import Members, Writer
+from etcd.passage import Meeting, Passages
+from fixtures.patience import PATIENCE, wait_for
+from etcd.harness import EtcdMuster
 
 DELAY = 8
 WRITES_MIN = 100
@@ -27,62 +20,6 @@ AGES = DELAY + 2.5 + 8
 # The measured times of a test, with the events that mark them. The first event counts.
 MOMENTS = [("detected", ("nodeDown", "driftDetected")), ("decided", ("sagaStarted", "removalPlanned", "removalCancelled")),
            ("commanded", ("commandIssued",))]
-ACTIONS = ["prepareNode", "syncGroup", "startMember", "stopMember", "addMember", "promoteMember", "demoteMember", "removeMember",
-           "transferLeadership"]
-
-
-class Muster(test_agents.Muster):
-    """The log and the manager, which can be stopped and started again."""
-
-    def __init__(self, log=None):
-        super().__init__()
-        if log := log or os.environ.get("MUSTER_TEST_STORY_LOG"):
-            self.environment["MUSTER_LOG"] = f"{log}/story-{uuid.uuid4().hex[:8]}"
-        self.managers = 0
-
-    def __exit__(self, kind, *rest):
-        # A stopped process would ignore SIGTERM.
-        for process in self.processes:
-            if process.poll() is None:
-                process.send_signal(signal.SIGCONT)
-        super().__exit__(kind, *rest)
-
-    def __enter__(self):
-        self.manager()
-        wait_for("the log has a journal", self.has_journal)
-        return self
-
-    def manager(self):
-        """Starts another manager. It need not wait until the session of the previous one expires."""
-        self.managers += 1
-        self.start("manager", [test_etcd.MUSTER, "manager", "--allow-short-removal-delay",
-                               "--manager-group", f"g{self.managers}"])
-        self.current = self.processes[-1]
-
-    def beats(self, node):
-        """The number of the agent's messages on the topic `heartbeats`."""
-        place, _, prefix = self.environment["MUSTER_LOG"].rpartition("/")
-        if place.startswith("kafka://"):
-            log = test_managers.Kafka(self.folder)
-            log.servers, log.prefix = place.removeprefix("kafka://"), prefix
-            values = [value for *_, value in log.records("heartbeats")]
-        else:
-            values = [value for _, value in rows(self.folder / "muster.db", "heartbeats")]
-        return sum(json.loads(value)["node"] == node for value in values)
-
-    def kill_manager(self):
-        self.current.kill()
-        self.current.wait()
-
-    def issued(self):
-        """The issued commands in order, as pairs of action and node."""
-        events = [event for event in self.journal() if event["event"] == "commandIssued"]
-        return [(next(action for action in ACTIONS if action in event["sentence"]), event["node"]) for event in events]
-
-    def stop_all(self, number):
-        for process in self.processes:
-            if process.poll() is None:
-                process.send_signal(number)
 
 
 class Story:
@@ -94,7 +31,7 @@ class Story:
 
     def __init__(self, name, count=3, least=3, log=None, has_passages=False, stabilization="1s"):
         self.name, self.least, self.has_passages, self.stabilization = name, least, has_passages, stabilization
-        self.etcd, self.muster, self.passages, self.ways = Members(count), Muster(log), Passages(), {}
+        self.etcd, self.muster, self.passages, self.ways = Members(count), EtcdMuster(log), Passages(), {}
         self.writer = Writer(self.etcd)
         self.times = []
         # Whether the test itself changes the members.

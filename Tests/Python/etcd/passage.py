@@ -6,7 +6,7 @@ import threading
 import time
 import urllib.parse
 
-from patience import PATIENCE
+from fixtures.patience import PATIENCE
 
 CALLS = {"addMember": "/v3/cluster/member/add", "promoteMember": "/v3/cluster/member/promote",
          "removeMember": "/v3/cluster/member/remove", "transferLeadership": "/v3/maintenance/transfer-leadership"}

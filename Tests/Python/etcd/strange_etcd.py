@@ -5,7 +5,7 @@ import json
 import threading
 import time
 
-from patience import closed_port
+from fixtures.patience import closed_port
 
 
 class StrangeEtcd:

@@ -11,8 +11,8 @@ import subprocess
 import tempfile
 from typing import Self
 
-from patience import PATIENCE, wait_for
-from step import ROOT
+from fixtures.built import ROOT
+from fixtures.patience import PATIENCE, wait_for
 
 UNITS = pathlib.Path("/usr/lib/systemd/system")
 SERVICES = ["dbus.service", "dbus.socket", "polkit.service", "etcd.service"]

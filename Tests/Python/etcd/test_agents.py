@@ -1,14 +1,7 @@
-#!/usr/bin/env python3
-"""Tests agents with a real etcd, while a client writes.
-
-  test_agents.py MUSTER       MUSTER is the built program
-"""
+"""Tests agents with a real etcd, while a client writes."""
 import base64
-import datetime
-import itertools
 import json
 import os
-import pathlib
 import signal
 import subprocess
 import sys
@@ -17,94 +10,22 @@ import unittest
 import urllib.error
 import urllib.request
 
-import stoppable
-import test_etcd
-from agents import Members, Writer, post
-from etcd_cluster import ETCDCTL_LIMIT, Server
-from fleet import rows
-from neighbours import Neighbours
-from patience import PATIENCE, closed_port, wait_for
-from strange_etcd import StrangeEtcd
+import pytest
+from etcd.agents import Members, Writer, post
+from etcd.etcd_cluster import ETCDCTL_LIMIT
+from fixtures.fleet import rows
+from fixtures.patience import PATIENCE, closed_port, wait_for
+from etcd.strange_etcd import StrangeEtcd
+from etcd.harness import TIMES, EtcdMuster
+
+pytestmark = pytest.mark.step("etcd-agents", "etcd")
 
 REMOVAL_DELAY = 12
-TIMES = test_etcd.TIMES
-
-
-class Muster(test_etcd.Muster):
-    """The log, the manager, and the agents by the names of their nodes."""
-
-    def __init__(self):
-        super().__init__()
-        self.agents = {}
-        self.neighbours = Neighbours(self.folder)
-
-    def __exit__(self, *error):
-        try:
-            self.neighbours.check()
-        finally:
-            super().__exit__(*error)
-
-    def lone_server(self, name="e1"):
-        """An etcd that is not started, with its data in the folder that `alone` gives to its agent."""
-        server = Server(self.folder / name, name)
-        self.neighbours.plant(server.folder)
-        return server
-
-    def beside(self, members, server, *more, client=None):
-        self.start(f"agent-{server.name}", members.agent(test_etcd.MUSTER, "kv", server, *more, client=client))
-        self.agents[server.name] = self.processes[-1]
-
-    def alone(self, name, *more):
-        """Starts an agent with these options and returns its process."""
-        self.start(f"agent-{name}", [test_etcd.MUSTER, "agent", "--cluster", "kv", "--node", name,
-                                     "--data", self.folder / name, "--beat-every", "500ms", "--observe-every", "300ms", *more])
-        return self.processes[-1]
-
-    def text_of(self, name):
-        return (self.folder / f"agent-{name}.txt").read_text()
-
-    def kill_agent(self, name):
-        self.agents[name].kill()
-        self.agents[name].wait()
-
-    def views(self, node, start=0):
-        """The views that the node has published on heartbeats about the group that it leads, from an offset on, newest
-        last.
-        """
-        said = [json.loads(value) for _, value in rows(self.folder / "muster.db", "heartbeats", start)]
-        return [group["view"] for each in said if each["node"] == node for group in each.get("groups", []) if "view" in group]
-
-    def offset(self):
-        """The offset of the next heartbeat."""
-        return len(rows(self.folder / "muster.db", "heartbeats"))
-
-    def journal(self):
-        """The lines of the journal."""
-        return [json.loads(line) for line in self.run("log", "--cluster", "kv", "-o", "jsonl").stdout.splitlines()]
-
-    def roles(self, name):
-        """The roles that the node had in etcd's lists of members, in order. The journal has them however short they were."""
-        lists = [row["sentence"].split() for row in self.journal() if row["event"] == "configurationObserved"]
-        found = ["voter" if name in words else "learner" for words in lists if name in words or f"{name}(learner)" in words]
-        return [role for role, _ in itertools.groupby(found)]
-
-    def time_to_removal(self, name):
-        """The time between the node's death and the command for its removal, according to the journal.
-
-        Slow tests do not affect it.
-        """
-        found = [row for row in self.journal() if row.get("node") == name]
-        down = [row["time"] for row in found if row["event"] == "nodeDown"][-1]
-        issued = next(row["time"] for row in found if row["event"] == "commandIssued" and "removeMember" in row["sentence"])
-        return round((datetime.datetime.fromisoformat(issued) - datetime.datetime.fromisoformat(down)).total_seconds(), 3)
-
-    def decisions(self, node):
-        return self.ask("why", node, "--cluster", "kv", "--all")["decisions"]
 
 
 class AgentTests(unittest.TestCase):
     def test_a_real_etcd_grows_and_loses_a_member_while_a_client_writes(self):
-        with Members(3) as etcd, Muster() as muster, Writer(etcd) as writer:
+        with Members(3) as etcd, EtcdMuster() as muster, Writer(etcd) as writer:
             for server in etcd.servers:
                 muster.beside(etcd, server)
             muster.wait("kv", "node/e1=member", "node/e2=member", "node/e3=member", "group/etcd=leader")
@@ -155,7 +76,7 @@ class AgentTests(unittest.TestCase):
         self.assertEqual({event["proofs"][0]["verdict"] for event in issued}, {"allowed"}, issued)
 
     def test_what_is_said_of_a_member_is_what_the_member_says_and_how_long_it_has_not_answered(self):
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             for server in etcd.servers:
                 muster.beside(etcd, server)
             muster.wait("kv", "node/e1=member", "node/e2=member", "node/e3=member", "group/etcd=leader")
@@ -209,7 +130,7 @@ class AgentTests(unittest.TestCase):
             wait_for("it has caught up", lambda: is_well(hung))
 
     def test_a_leader_that_no_majority_answers_confirms_nothing_and_another_s_list_is_not_used(self):
-        with StrangeEtcd("s1") as etcd, Muster() as muster:
+        with StrangeEtcd("s1") as etcd, EtcdMuster() as muster:
             muster.alone("s1", "--etcd", etcd.url, "--etcd-peer", etcd.peer)
             muster.wait("kv", "node/s1=member", "group/etcd=leader")
 
@@ -230,7 +151,7 @@ class AgentTests(unittest.TestCase):
             confirms("good", True)
 
     def test_a_leader_that_loses_its_leadership_while_it_is_looked_at_does_not_claim_the_next_term(self):
-        with StrangeEtcd("s1") as etcd, Muster() as muster:
+        with StrangeEtcd("s1") as etcd, EtcdMuster() as muster:
             muster.alone("s1", "--etcd", etcd.url, "--etcd-peer", etcd.peer)
             muster.wait("kv", "node/s1=member", "group/etcd=leader")
             etcd.mode = "moved"
@@ -244,7 +165,7 @@ class AgentTests(unittest.TestCase):
             self.assertNotIn("identityConflict", muster.run("log", "--cluster", "kv").stdout)
 
     def test_whom_etcd_did_not_add_is_expected_there_no_more(self):
-        with StrangeEtcd("s1") as etcd, Muster() as muster:
+        with StrangeEtcd("s1") as etcd, EtcdMuster() as muster:
             muster.alone("s1", "--etcd", etcd.url, "--etcd-peer", etcd.peer)
             nowhere = f"http://127.0.0.1:{closed_port()}"
             muster.alone("s2", "--etcd", nowhere, "--etcd-peer", nowhere)
@@ -261,7 +182,7 @@ class AgentTests(unittest.TestCase):
                 "/v3/kv/put", "/v3/cluster/member/add", "/v3/kv/deleterange"])
 
     def test_an_alarm_of_etcd_is_said_once(self):
-        with Muster() as muster:
+        with EtcdMuster() as muster:
             server = muster.lone_server()
             with open(muster.folder / "etcd.txt", "ab") as log:
                 muster.processes.append(subprocess.Popen(
@@ -285,7 +206,7 @@ class AgentTests(unittest.TestCase):
             muster.wait("kv", "node/e1=up")
 
     def test_an_etcd_that_answers_badly_is_lived_through_and_another_cluster_s_is_not_touched(self):
-        with StrangeEtcd("s1") as etcd, Muster() as muster:
+        with StrangeEtcd("s1") as etcd, EtcdMuster() as muster:
             # No server listens at this address, so the test fails if the agent uses a proxy.
             muster.environment["http_proxy"] = muster.environment["all_proxy"] = f"http://127.0.0.1:{closed_port()}"
             agent = muster.alone("s1", "--etcd", etcd.url, "--etcd-peer", etcd.peer)
@@ -307,7 +228,7 @@ class AgentTests(unittest.TestCase):
             self.assertIsNone(agent.poll())
 
     def test_tls_and_a_user_are_needed_where_etcd_wants_them(self):
-        with Muster() as muster:
+        with EtcdMuster() as muster:
             server = muster.lone_server()
             self.certificates(muster.folder)
             client = server.client.replace("http:", "https:")
@@ -364,7 +285,7 @@ class AgentTests(unittest.TestCase):
             self.assertEqual(muster.views("e1", before + 2), [])
 
     def test_a_certificate_with_a_common_name_is_refused_with_the_reason_of_etcd(self):
-        with Muster() as muster:
+        with EtcdMuster() as muster:
             folder = muster.folder
             self.certificates(folder)
             for words in (["req", "-new", "-key", "server.key", "-out", "plain.csr", "-subj", "/O=agents"],
@@ -404,10 +325,3 @@ class AgentTests(unittest.TestCase):
             (folder / "san").write_text(f"subjectAltName=IP:{address}\n")
             openssl("x509", "-req", "-in", "server.csr", "-CA", "ca.pem", "-CAkey", "ca.key", "-CAcreateserial", "-out", f"{name}.pem",
                     "-days", "1", "-extfile", "san")
-
-
-if __name__ == "__main__":
-    if len(sys.argv) != 2:
-        sys.exit(__doc__)
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop()).resolve()
-    stoppable.main()

@@ -1,23 +1,19 @@
-#!/usr/bin/env python3
-"""Tests that `muster status` and `muster why` blame the right member of a real etcd.
-
-  test_blame.py MUSTER [-k NAME]      MUSTER is the built program
-"""
+"""Tests that `muster status` and `muster why` blame the right member of a real etcd."""
 import json
-import pathlib
 import re
 import shutil
 import signal
 import subprocess
-import sys
 import time
 import unittest
 
-import stoppable
-import test_etcd
-from agents import Members, post
-from patience import PATIENCE, free_ports, wait_for
-from test_agents import Muster
+import pytest
+from fixtures.patience import PATIENCE, free_ports, wait_for
+
+from etcd.agents import Members, post
+from etcd.harness import EtcdMuster
+
+pytestmark = pytest.mark.step("etcd-blame", "etcd")
 
 TIMES = ["--heartbeat-interval", "1s", "--lease", "6s", "--stabilization", "1s", "--trust-delay", "1s"]
 
@@ -65,7 +61,7 @@ class BlameCase(unittest.TestCase):
     members = Members
 
     def setUp(self):
-        self.etcd, self.muster = self.enterContext(self.members(3)), self.enterContext(Muster())
+        self.etcd, self.muster = self.enterContext(self.members(3)), self.enterContext(EtcdMuster())
         for server in self.etcd.servers:
             self.muster.beside(self.etcd, server)
         self.muster.wait("kv", "node/e1=member", "node/e2=member", "node/e3=member", "group/etcd=leader")
@@ -289,10 +285,3 @@ class UnverifiedCertificateTests(BlameCase):
     def test_certificates_that_nobody_verifies_may_expire(self):
         self.muster.run("hold", self.follower.name, "--until-back")
         self.assertNotIn("certificate", self.muster.text_of(self.follower.name))
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

@@ -1,27 +1,23 @@
-#!/usr/bin/env python3
-"""Tests `muster demo etcd`: complete runs and interrupted ones.
-
-  test_demo.py MUSTER       MUSTER is the built program
-"""
+"""Tests `muster demo etcd`: complete runs and interrupted ones."""
 import contextlib
 import datetime
 import json
 import os
-import pathlib
 import re
 import shutil
 import signal
 import socket
 import sqlite3
 import subprocess
-import sys
 
-import stoppable
-from demo_case import DemoCase
-from fleet import rows
-from patience import PATIENCE, wait_for
+import pytest
+from fixtures.demo_case import DemoCase
+from fixtures.fleet import rows
+from fixtures.patience import PATIENCE, STORY_LIMIT, wait_for
+from fixtures.built import MUSTER
 
-MUSTER = "muster"
+pytestmark = pytest.mark.step("demo-etcd", "etcd")
+
 # Values of the demo: its removal delay, and a time that is longer than every deadline.
 DELAY, AGES = 10, 20
 PARTS = ["form", "join", "restart", "return", "lose", "leader", "replace", "manager", "agent", "two", "drift", "silence"]
@@ -93,7 +89,7 @@ class DemoTests(DemoCase):
 
     def tell(self, *words):
         """Runs the demo to its end and returns its result and its output."""
-        done = subprocess.run([*self.words, *words, "-o", "json"], capture_output=True, text=True, timeout=PATIENCE)
+        done = subprocess.run([*self.words, *words, "-o", "json"], capture_output=True, text=True, timeout=STORY_LIMIT)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         wait_for("nothing is left", lambda: not self.left())
         return json.loads(done.stdout), done.stderr
@@ -267,10 +263,3 @@ class DemoTests(DemoCase):
                 self.assertEqual((done.returncode, done.stdout), (1, ""), done.stderr)
                 self.assertIn(sentence, done.stderr)
                 self.assertEqual(list(place.iterdir()), [])
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

@@ -1,112 +1,27 @@
-#!/usr/bin/env python3
 """Tests examples/etcd-watch with a real etcd.
-
-  test_etcd.py MUSTER       MUSTER is the built program
 
 An etcd with three members is observed as three clusters of one log. The clusters have different policies, so the test
 can compare their decisions.
 """
-import json
-import os
 import pathlib
-import shutil
-import subprocess
-import sys
-import tempfile
 import unittest
-import uuid
 
-import stoppable
-from etcd_cluster import EtcdCluster
-from patience import PATIENCE, wait_for
+import pytest
+from etcd.etcd_cluster import EtcdCluster
+from fixtures.patience import wait_for
+from etcd.harness import EtcdMuster
+
+pytestmark = pytest.mark.step("etcd-watch", "etcd")
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-MUSTER = "muster"
-TIMES = ["--heartbeat-interval", "1s", "--lease", "4s", "--observation-interval", "1s", "--observation-age-max", "4s",
-         "--removal-delay", "12s", "--stabilization", "1s"]
 # The observer is a script that starts many programs for each report, so it needs more time than an agent.
 OBSERVER_TIMES = ["--heartbeat-interval", "1s", "--lease", "16s", "--observation-interval", "1s", "--observation-age-max", "16s",
                   "--removal-delay", "48s", "--stabilization", "1s"]
 
 
-class Muster:
-    """A log, a manager and observers as processes. The end of the context stops them."""
-
-    def __init__(self):
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="muster-test-"))
-        self.environment = {**os.environ, "MUSTER_LOG": f"sqlite:{self.folder}/muster.db", "MUSTER": str(MUSTER),
-                            "MUSTER_AS": "test"}
-        self.processes = []
-
-    def __enter__(self):
-        self.start("manager", [MUSTER, "manager", "--allow-short-removal-delay"])
-        wait_for("the log has a journal", self.has_journal)
-        return self
-
-    def has_journal(self):
-        """Whether the manager has created the journal. Its topics exist a little earlier, but no request works then."""
-        return (self.run("topics", "list", check=False).returncode == 0
-                and "no journal yet" not in self.run("nodes", check=False).stderr)
-
-    def __exit__(self, kind, *_):
-        if kind:
-            print(self.decided(), self.said(), file=sys.stderr)
-        for process in reversed(self.processes):
-            process.terminate()
-        for process in self.processes:
-            try:
-                process.wait(timeout=PATIENCE)
-            except subprocess.TimeoutExpired:
-                process.kill()
-                process.wait()
-        shutil.rmtree(self.folder, ignore_errors=True)
-
-    def start(self, name, command):
-        with open(self.folder / f"{name}.txt", "ab") as output:
-            self.processes.append(subprocess.Popen(
-                command, stdin=subprocess.DEVNULL, stdout=output, stderr=output, env=self.environment))
-
-    def watch(self, cluster, endpoints, waiting=None):
-        more = ["--waiting", f"{waiting.name}={self.folder}/{waiting.name},{waiting.peer}"] if waiting else []
-        self.start(f"watch-{cluster}", [ROOT / "examples/etcd-watch", "--cluster", cluster, "--endpoints", endpoints,
-                                        "--every", "1", *more])
-
-    def run(self, *arguments, check=True):
-        done = subprocess.run([MUSTER, *arguments], capture_output=True, text=True, timeout=PATIENCE, env=self.environment)
-        if check and done.returncode != 0:
-            raise AssertionError(f"muster {' '.join(arguments)}: {done.returncode}\n{done.stdout}{done.stderr}{self.said()}")
-        return done
-
-    def request(self, *words, cluster="kv"):
-        """Sends a request that has to be accepted. It does not wait for the end of the change."""
-        name = uuid.uuid4().hex
-        self.run(*words, "--cluster", cluster, "--id", name, "--no-wait")
-        answer = self.run("wait", "--cluster", cluster, "--timeout", "5m", "--for", f"request/{name}=answered").stdout
-        assert "refused" not in answer, answer
-
-    def ask(self, *arguments):
-        return json.loads(self.run(*arguments, "-o", "json").stdout)
-
-    def decided(self):
-        """The newest decisions of each cluster."""
-        status = self.run("status", "-o", "json", check=False).stdout
-        names = [each["cluster"] for each in json.loads(status or "{}").get("clusters", [])]
-        return "".join(f"== {name}\n{self.run('log', '--cluster', name, check=False).stdout[-9000:]}" for name in names)
-
-    def said(self):
-        return "".join(f"== {path.name}\n{path.read_text()[-9000:]}" for path in sorted(self.folder.glob("*.txt")))
-
-    def wait(self, cluster, *wishes, seconds=PATIENCE):
-        arguments = [word for wish in wishes for word in ("--for", wish)]
-        self.run("wait", "--cluster", cluster, "--timeout", f"{seconds}s", *arguments)
-
-    def commands(self, cluster):
-        return self.ask("commands", "--cluster", cluster)["commands"]
-
-
 class EtcdTests(unittest.TestCase):
     def test_a_real_etcd_is_adopted_and_a_dead_member_answered_by_the_policy(self):
-        with EtcdCluster(3) as etcd, Muster() as muster:
+        with EtcdCluster(3) as etcd, EtcdMuster() as muster:
             fourth = etcd.new_server()
             muster.watch("two", etcd.endpoints)
             muster.watch("three", etcd.endpoints, waiting=fourth)
@@ -178,10 +93,3 @@ class EtcdTests(unittest.TestCase):
         self.assertEqual((command["action"], command["node"]), ("removeMember", victim.name))
         why = muster.run("why", victim.name, "--cluster", "three", "-o", "json").stdout
         self.assertIn('"replaceVoter"', why)
-
-
-if __name__ == "__main__":
-    if len(sys.argv) != 2:
-        sys.exit(__doc__)
-    MUSTER = pathlib.Path(sys.argv.pop()).resolve()
-    stoppable.main()

@@ -1,25 +1,22 @@
-#!/usr/bin/env python3
-"""Tests that the agent of a real etcd touches only the data of its own server, and notices its loss.
-
-  test_etcd_disks.py MUSTER [-k NAME]      MUSTER is the built program
-"""
+"""Tests that the agent of a real etcd touches only the data of its own server, and notices its loss."""
 import contextlib
 import os
-import pathlib
 import shutil
 import subprocess
-import sys
 import unittest
 
-import stoppable
-import test_etcd
-from agents import Members, post
-from etcd_cluster import Server
-from etcd_story import TIMES
-from patience import PATIENCE, wait_for
-from test_agents import Muster
+import pytest
+from fixtures.built import MUSTER
+from fixtures.patience import PATIENCE, wait_for
+from runner import apart
 
-IN_NAMESPACE = "MUSTER_TEST_MOUNTS"
+from etcd.agents import Members, post
+from etcd.etcd_cluster import Server
+from etcd.etcd_story import TIMES
+from etcd.harness import EtcdMuster
+
+pytestmark = pytest.mark.step("etcd-disks", "etcd")
+
 
 
 class Machines(Members):
@@ -44,7 +41,7 @@ class DiskTests(unittest.TestCase):
     @contextlib.contextmanager
     def managed(self, etcd):
         """Yields Muster with agents, and a server that does not lead."""
-        with etcd, Muster() as muster:
+        with etcd, EtcdMuster() as muster:
             for server in etcd.servers:
                 muster.beside(etcd, server)
             muster.wait("kv", *(f"node/{server.name}=member" for server in etcd.servers), "group/etcd=leader")
@@ -121,7 +118,7 @@ class DiskTests(unittest.TestCase):
             etcd.neighbours.lose(server.folder)
             self.wait_for_new_member(etcd, muster, server, before)
             self.assertIsNone(muster.agents[server.name].poll())
-            second = subprocess.run(etcd.agent(test_etcd.MUSTER, "kv", server), env=muster.environment, capture_output=True, text=True,
+            second = subprocess.run(etcd.agent(MUSTER, "kv", server), env=muster.environment, capture_output=True, text=True,
                                     timeout=PATIENCE, check=False)
             self.assertIn("is in use by another agent", second.stderr)
 
@@ -182,13 +179,9 @@ class DiskTests(unittest.TestCase):
         with self.managed(etcd) as (muster, server):
             self.remove_and_add(etcd, muster, server)
 
+    @pytest.mark.apart(namespaces=apart.MOUNTS)
     def test_data_on_a_disk_of_its_own_below_the_named_folder_is_kept_on_that_disk(self):
-        if IN_NAMESPACE not in os.environ:
-            if subprocess.run(["unshare", "-rm", "true"], capture_output=True, timeout=PATIENCE, check=False).returncode:
-                self.skipTest("this machine gives no namespace in which a disk could be mounted")
-            subprocess.run(["unshare", "-rm", sys.executable, __file__, test_etcd.MUSTER, "-k", self._testMethodName], check=True,
-                           env={**os.environ, IN_NAMESPACE: "1"})
-            return
+        apart.require(apart.MOUNTS)
         etcd = Machines(4, names_folder_above=True)
         self.addCleanup(shutil.rmtree, etcd.folder, ignore_errors=True)
         for each in etcd.servers:
@@ -222,10 +215,3 @@ class DiskTests(unittest.TestCase):
             muster.request("remove", name)
             wait_for("the copy is gone", lambda: len(post(original.client, "cluster/member/list", {})["members"]) == 3)
             self.assertEqual(self.member_id(etcd, original.name), before)
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

@@ -1,25 +1,21 @@
-#!/usr/bin/env python3
-"""Tests that an agent speaks only for the etcd server of its own node, whatever its options say.
-
-  test_etcd_servers.py MUSTER [-k NAME]      MUSTER is the built program; MUSTER_TEST_ETCD names a directory with another etcd
-"""
+"""Tests that an agent speaks only for the etcd server of its own node, whatever its options say."""
 import contextlib
 import itertools
 import json
-import pathlib
 import socket
-import sys
 import threading
 import unittest
 import urllib.error
 
-import stoppable
-import test_etcd
-from agents import Members, post
-from etcd_story import TIMES
-from patience import PATIENCE, closed_port, wait_for
-from passage import Passages
-from test_agent_input import Muster
+import pytest
+from etcd.agents import Members, post
+from etcd.etcd_story import TIMES
+from fixtures.patience import PATIENCE, closed_port, wait_for
+from etcd.passage import Passages
+from etcd.harness import EtcdMuster
+from fixtures.built import MUSTER
+
+pytestmark = pytest.mark.step("etcd-servers", "etcd")
 
 
 class Balancer:
@@ -81,7 +77,7 @@ class ServerTests(unittest.TestCase):
         muster.agents[name].wait(timeout=PATIENCE)
 
     def test_an_agent_at_another_member_s_server_names_both_and_the_option_and_leaves_no_trace(self):
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             first, second, third = etcd.servers
             ids = self.ids(etcd)
             self.says_nothing(etcd, muster, "e2", first.client, f"the member {ids['e1']} (e1)", f"the member {ids['e2']} (e2)",
@@ -95,7 +91,7 @@ class ServerTests(unittest.TestCase):
             self.says_nothing(etcd, muster, "e4", third.client, f"the member {ids['e3']} (e3)", "correct --etcd of this agent")
 
     def test_an_agent_behind_a_load_balancer_says_nothing_until_it_has_its_own_url(self):
-        with Members(3) as etcd, Muster() as muster, Balancer(etcd.servers) as balancer:
+        with Members(3) as etcd, EtcdMuster() as muster, Balancer(etcd.servers) as balancer:
             # The leader's agent reports the group.
             first, *others = sorted(etcd.servers, key=lambda server: server is etcd.leader())
             for server in others:
@@ -107,7 +103,7 @@ class ServerTests(unittest.TestCase):
 
     def test_a_url_that_leads_elsewhere_later_is_noticed(self):
         """A name or a proxy may lead to another server after the agent has started."""
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             first, second, _ = etcd.servers
             balancer = Balancer([first])
             with balancer:
@@ -121,7 +117,7 @@ class ServerTests(unittest.TestCase):
                 self.assertEqual(self.bindings(etcd), {ids[name]: name for name in ids})
 
     def test_an_agent_whose_earlier_version_bound_another_member_finds_its_own(self):
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             # Only the agent of the leader knows the members.
             own = etcd.leader()
             other = next(each for each in etcd.servers if each.name != own.name)
@@ -149,7 +145,7 @@ class ServerTests(unittest.TestCase):
 
     def test_an_agent_keeps_working_where_names_urls_and_places_of_data_differ(self):
         """Nodes with other names than their members, data outside --data, a proxy, and other forms of the URLs."""
-        with Members(3) as etcd, Passages() as passages, Muster() as muster:
+        with Members(3) as etcd, Passages() as passages, EtcdMuster() as muster:
             ways = [passages.before(etcd.servers[0]), etcd.servers[1].client.replace("127.0.0.1", "localhost"),
                     etcd.servers[2].client.replace("127.0.0.1", "0.0.0.0")]
             for number, (server, way) in enumerate(zip(etcd.servers, ways), 1):
@@ -160,7 +156,7 @@ class ServerTests(unittest.TestCase):
                 ids[f"e{number}"]: f"node-{number}" for number in (1, 2, 3)})
 
     def test_a_slip_in_the_name_of_a_node_is_told_from_a_wrong_url_and_costs_nothing(self):
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             # The leader's agent reports the group.
             first, *others = sorted(etcd.servers, key=lambda server: server is etcd.leader())
             own, other = first.name, others[0].name
@@ -170,7 +166,7 @@ class ServerTests(unittest.TestCase):
 
             def begin(node):
                 before = len(muster.text_of(own)) if (muster.folder / f"agent-{own}.txt").exists() else 0
-                muster.start(f"agent-{own}", [test_etcd.MUSTER, "agent", "--cluster", "kv", "--node", node, "--data", first.folder.parent,
+                muster.start(f"agent-{own}", [MUSTER, "agent", "--cluster", "kv", "--node", node, "--data", first.folder.parent,
                                           "--etcd", first.client, "--etcd-peer", first.peer, "--beat-every", "1s"])
                 return muster.processes[-1], lambda: muster.text_of(own)[before:]
 
@@ -192,7 +188,7 @@ class ServerTests(unittest.TestCase):
             self.assertNotIn("delete", said())
 
     def test_metrics_of_another_member_are_not_used(self):
-        with Members(1) as etcd, Members(1) as other, Muster() as muster:
+        with Members(1) as etcd, Members(1) as other, EtcdMuster() as muster:
             (server,), (stranger,) = etcd.servers, other.servers
             muster.beside(etcd, server, "--etcd-metrics", stranger.client)
             wait_for("the option is named", lambda: "correct --etcd-metrics" in muster.text_of("e1"))
@@ -224,7 +220,7 @@ class ServerTests(unittest.TestCase):
             each.name: True for each in etcd.servers}
 
     def test_a_new_disk_is_taken_in_although_the_members_in_the_options_are_long_gone(self):
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             self.managed(etcd, muster)
             server = next(each for each in etcd.servers if each is not etcd.leader())
             before = muster.ask("node", server.name, "--cluster", "kv")["store"]
@@ -237,7 +233,7 @@ class ServerTests(unittest.TestCase):
 
     def test_a_machine_whose_etcd_starts_on_the_new_disk_before_the_agent_is_replaced(self):
         for state in ("existing", "new"):
-            with self.subTest(state), Members(3) as etcd, Muster() as muster:
+            with self.subTest(state), Members(3) as etcd, EtcdMuster() as muster:
                 self.managed(etcd, muster)
                 server = next(each for each in etcd.servers if each is not etcd.leader())
                 before = muster.ask("node", server.name, "--cluster", "kv")["store"]
@@ -251,7 +247,7 @@ class ServerTests(unittest.TestCase):
                 wait_for("it votes with its new disk", lambda: self.is_back(etcd, muster, server, before))
 
     def test_a_disk_that_is_emptied_while_the_agent_runs_is_noticed(self):
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             self.managed(etcd, muster)
             server = next(each for each in etcd.servers if each is not etcd.leader())
             before = muster.ask("node", server.name, "--cluster", "kv")["store"]
@@ -262,7 +258,7 @@ class ServerTests(unittest.TestCase):
 
     def test_a_member_on_another_disk_with_data_comes_back_as_advised(self):
         """Somebody has copied etcd's data to another disk, without the agent's files."""
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             self.managed(etcd, muster)
             server = next(each for each in etcd.servers if each is not etcd.leader())
             muster.kill_agent(server.name)
@@ -280,7 +276,7 @@ class ServerTests(unittest.TestCase):
             wait_for("it votes with its new disk", lambda: self.is_back(etcd, muster, server, before))
 
     def test_a_member_is_replaced_while_etcd_has_no_space(self):
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             self.managed(etcd, muster)
             server = next(each for each in etcd.servers if each is not etcd.leader())
             before = muster.ask("node", server.name, "--cluster", "kv")["store"]
@@ -297,7 +293,7 @@ class ServerTests(unittest.TestCase):
                      lambda: self.bindings(etcd).get(ids[server.name]) == server.name)
 
     def test_data_of_a_removed_member_is_kept_until_the_node_votes_again(self):
-        with Members(4) as etcd, Muster() as muster:
+        with Members(4) as etcd, EtcdMuster() as muster:
             self.managed(etcd, muster)
             muster.run("configure", "--cluster", "kv", "--voters-min", "3")
             server = next(each for each in etcd.servers if each is not etcd.leader())
@@ -315,7 +311,7 @@ class ServerTests(unittest.TestCase):
 
     def test_an_etcd_whose_http_interface_is_off_names_the_setting(self):
         """etcd 3.4 switches it off when it is started with a configuration file."""
-        with Muster() as muster:
+        with EtcdMuster() as muster:
             server = muster.lone_server()
             settings = {"name": "e1", "data-dir": server.folder, "enable-grpc-gateway": "false",
                         "listen-client-urls": server.client, "advertise-client-urls": server.client,
@@ -326,10 +322,3 @@ class ServerTests(unittest.TestCase):
             wait_for("etcd is healthy", server.is_healthy)
             muster.alone("e1", "--etcd", server.client, "--etcd-peer", server.peer)
             wait_for("the setting is named", lambda: "`enable-grpc-gateway: true`" in muster.text_of("e1"))
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

@@ -1,35 +1,28 @@
-#!/usr/bin/env python3
 """Tests the reaction to events in a real etcd cluster with agents and a manager, while a client writes.
 
-  test_etcd_stories.py MUSTER [STORY ...]      MUSTER is the built program
-
 Each test checks that all acknowledged writes exist at the end, and prints the measured times. docs/BENCHMARKS.md lists
-them. MUSTER_TEST_ETCD names a directory with another etcd and etcdctl. MUSTER_TEST_STORY_LOG is the URL of a log to use
-instead of a SQLite log. Each test uses its own prefix there.
+them. MUSTER_TEST_ETCD names a directory with another etcd and etcdctl.
 """
-import concurrent.futures
-import inspect
 import os
-import pathlib
 import re
 import signal
 import sqlite3
 import subprocess
-import sys
 import time
 import unittest
 
-import stoppable
-import test_etcd
-from agents import post
-from etcd_story import AGES, DELAY, TIMES, Deaths, Story
-from passage import Meeting
-from patience import PATIENCE, wait_for
+import pytest
+from etcd.agents import post
+from etcd.etcd_story import AGES, DELAY, TIMES, Deaths, Story
+from etcd.passage import Meeting
+from fixtures.patience import PATIENCE, wait_for
+
+pytestmark = pytest.mark.step("etcd-stories", "etcd")
 
 
 
 class Stories(unittest.TestCase):
-    def three_form(self):
+    def test_three_form(self):
         """Agents find the servers, and Muster sends no commands."""
         with Story("three form") as story:
             story.founding()
@@ -39,8 +32,13 @@ class Stories(unittest.TestCase):
             self.assertEqual(story.actions(), [])
             self.assertEqual([row["event"] for row in story.muster.journal() if "saga" in row["event"].lower()], [])
 
-    def one_of_four_is_lost(self):
-        with Story("one of four is lost", 4) as story:
+    @pytest.mark.step("kafka-etcd-story", "kafka")
+    @pytest.mark.kafka
+    def test_one_of_four_is_lost_with_the_log_on_kafka(self):
+        self.test_one_of_four_is_lost(f"kafka://{os.environ['MUSTER_TEST_KAFKA']}")
+
+    def test_one_of_four_is_lost(self, log=None):
+        with Story("one of four is lost", 4, log=log) as story:
             leader = story.etcd.leader()
             lost = next(server for server in story.etcd.servers if server is not leader)
             story.fault()
@@ -51,7 +49,8 @@ class Stories(unittest.TestCase):
             story.muster.wait("kv", f"node/{lost.name}=removed")
             self.assertEqual(story.actions(), [("removeMember", lost.name)])
 
-    def two_of_five_are_lost(self):
+    @pytest.mark.step("etcd-two-of-five", "ci")
+    def test_two_of_five_are_lost(self):
         with Story("two of five are lost", 5) as story:
             leader = story.etcd.leader()
             others = [server for server in story.etcd.servers if server is not leader]
@@ -69,7 +68,7 @@ class Stories(unittest.TestCase):
             wait_for("the others accept writes", lambda: len(story.writer.acknowledged) > written)
             self.assertEqual(sorted(story.actions()), sorted(("removeMember", server.name) for server in lost))
 
-    def machines_are_renewed(self):
+    def test_machines_are_renewed(self):
         """Like an autoscaling group: at intervals a new machine starts, and an old one asks to leave."""
         with Story("machines renewed at an interval") as story:
             story.muster.run("configure", "--cluster", "kv", "--join-policy", "open")
@@ -92,7 +91,7 @@ class Stories(unittest.TestCase):
         story.muster.wait("kv", f"node/{server.name}=up")
         return server
 
-    def a_command_is_out_of_date(self):
+    def test_a_command_is_out_of_date(self):
         """Another member is removed between the proof of a removal and its proposal.
 
         Without both, only two members would remain.
@@ -129,7 +128,7 @@ class Stories(unittest.TestCase):
                 row["event"] == "stepBlocked" and "floor" in row["sentence"] for row in story.muster.journal()))
             self.assertIn(first.name, story.members())
 
-    def who_returns_in_time_stays(self):
+    def test_who_returns_in_time_stays(self):
         with Story("a return in time", least=2) as story:
             # Time for a slow machine to start the server and its agent.
             delay = 4 * DELAY
@@ -151,7 +150,7 @@ class Stories(unittest.TestCase):
             # On a busy machine, other agents may be silent for a while, too.
             self.assertIn("e3", [row["node"] for row in story.muster.journal() if row["event"] == "removalCancelled"])
 
-    def a_node_comes_back_with_an_empty_disk(self):
+    def test_a_node_comes_back_with_an_empty_disk(self):
         with Story("an empty disk under the same name") as story:
             server = story.etcd.servers[2]
             before = story.muster.ask("node", "e3", "--cluster", "kv")["store"]
@@ -175,7 +174,7 @@ class Stories(unittest.TestCase):
             self.assertEqual([kind for kind in kinds if kind in ("removeMember", "addMember", "promoteMember")],
                              ["removeMember", "addMember", "promoteMember"])
 
-    def a_leader_is_removed(self):
+    def test_a_leader_is_removed(self):
         with Story("the leader is removed", 4) as story:
             leader = story.etcd.leader()
             story.fault()
@@ -188,7 +187,7 @@ class Stories(unittest.TestCase):
             self.assertIn(("removeMember", leader.name), actions)
             self.assertIn(story.etcd.leader().name, names)
 
-    def somebody_uses_etcdctl(self):
+    def test_somebody_uses_etcdctl(self):
         with Story("members changed behind Muster's back", 4) as story:
             listed = post(story.etcd.servers[0].client, "cluster/member/list", {})["members"]
             leader = story.etcd.leader()
@@ -238,7 +237,7 @@ class Stories(unittest.TestCase):
         except subprocess.CalledProcessError:
             return False
 
-    def the_manager_dies_in_each_step(self):
+    def test_the_manager_dies_in_each_step(self):
         # The time is long enough to stop a learner before it has caught up.
         with Story("the manager killed in each step of a join and of a leader's removal", has_passages=True,
                    stabilization="3s") as story:
@@ -273,7 +272,7 @@ class Stories(unittest.TestCase):
             begun = story.begun()
             self.assertEqual(len(begun), len(set(begun)), "a command was carried out twice")
 
-    def the_manager_dies_while_a_disk_is_prepared(self):
+    def test_the_manager_dies_while_a_disk_is_prepared(self):
         with Story("the manager killed while a disk is prepared") as story:
             fourth = self.newcomer_with_data(story)
             place = story.meet("prepareNode", 'touch "$meeting.here"; while [ ! -e "$meeting.go" ]; do sleep 0.02; done')
@@ -313,7 +312,7 @@ class Stories(unittest.TestCase):
         story.muster.manager()
         os.kill(process, signal.SIGCONT)
 
-    def somebody_changes_their_mind(self):
+    def test_somebody_changes_their_mind(self):
         """Each change is cancelled during each of its commands, and then requested again."""
         with Story("each change is cancelled in each of its commands", has_passages=True) as story:
             fourth, fifth = story.etcd.new_server(), story.etcd.new_server()
@@ -362,7 +361,7 @@ class Stories(unittest.TestCase):
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         wait_for("nothing is under way", lambda: not story.muster.ask("changes", "--cluster", "kv")["changes"])
 
-    def agents_die_in_a_join(self):
+    def test_agents_die_in_a_join(self):
         with Story("agents killed in each command of a join", has_passages=True) as story:
             fourth = story.etcd.new_server()
             deaths = Deaths(story, ["addMember", "promoteMember"], ["startMember"])
@@ -379,7 +378,7 @@ class Stories(unittest.TestCase):
             self.assertEqual([action for action, _ in story.actions()], ["addMember", "startMember", "promoteMember"])
             deaths.check(self)
 
-    def agents_die_in_a_removal(self):
+    def test_agents_die_in_a_removal(self):
         with Story("agents killed in each command of a leader's removal", 4, has_passages=True) as story:
             leader = story.etcd.leader()
             deaths = Deaths(story, ["transferLeadership", "removeMember"], ["stopMember"])
@@ -395,7 +394,7 @@ class Stories(unittest.TestCase):
             self.assertEqual([action for action, _ in story.actions()], ["transferLeadership", "removeMember", "stopMember"])
             deaths.check(self)
 
-    def agents_die_while_a_disk_is_prepared(self):
+    def test_agents_die_while_a_disk_is_prepared(self):
         with Story("agents killed while a disk is prepared") as story:
             fourth = self.newcomer_with_data(story)
             deaths = Deaths(story, [], ["prepareNode"])
@@ -429,7 +428,7 @@ class Stories(unittest.TestCase):
         self.assertNotEqual(story.muster.ask("node", "e4", "--cluster", "kv")["store"], store)
         self.assertEqual([action for action, _ in story.actions()], ["prepareNode", "addMember", "startMember", "promoteMember"])
 
-    def etcd_answers_a_change_badly(self):
+    def test_etcd_answers_a_change_badly(self):
         """etcd gives bad answers to four calls. It carries out only the last one."""
         with Story("a change that etcd answers badly", 4, has_passages=True) as story:
             leader = story.etcd.leader()
@@ -461,7 +460,7 @@ class Stories(unittest.TestCase):
             begun = story.begun()
             self.assertEqual(len(begun), len(set(begun)), "a command was carried out twice")
 
-    def nothing_is_heard_for_ages(self):
+    def test_nothing_is_heard_for_ages(self):
         """The log is unavailable for longer than every deadline while one removal is due.
 
         The removal delay starts again in full.
@@ -483,7 +482,7 @@ class Stories(unittest.TestCase):
             self.assertEqual(story.actions(), [("removeMember", "e3")])
             self.assertGreaterEqual(dict(story.moments())["commanded"], DELAY - 0.1)
 
-    def nobody_decides_for_ages(self):
+    def test_nobody_decides_for_ages(self):
         """Only the managers are stopped.
 
         A node is lost for longer than its removal delay and returns before the manager does.
@@ -511,10 +510,12 @@ class Stories(unittest.TestCase):
             story.wait_members("e1", "e2", "e3")
             self.assertEqual(story.actions(), [])
 
-    def the_broker_is_stopped_for_ages(self):
+    @pytest.mark.step("kafka-stopped-for-ages", "kafka")
+    @pytest.mark.kafka
+    def test_the_broker_is_stopped_for_ages(self):
         """The process of a Kafka broker is paused. No program can write or read, and all of them try."""
         # Only a log on Kafka needs a Python package: the client in .venv.
-        from brokers import Brokers
+        from kafka_log.brokers import Brokers
         brokers = Brokers(1, None, "group.initial.rebalance.delay.ms=0")
         try:
             with Story("the broker stopped for longer than every deadline", least=2, log=f"kafka://{brokers.servers}") as story:
@@ -538,51 +539,11 @@ class Stories(unittest.TestCase):
         finally:
             brokers.end()
 
-    # On SQLite, an open write transaction blocks all other writers. On Kafka, the test pauses the clients instead;
-    # `the_broker_is_stopped_for_ages` pauses the broker.
+    # On SQLite, an open write transaction blocks all other writers.
     def take_the_log_away(self, story):
-        if "MUSTER_TEST_STORY_LOG" in os.environ:
-            return story.muster.stop_all(signal.SIGSTOP)
         self.writer = sqlite3.connect(story.muster.folder / "muster.db", isolation_level=None, timeout=PATIENCE)
         self.writer.execute("BEGIN IMMEDIATE")
 
     def give_the_log_back(self, story):
-        if "MUSTER_TEST_STORY_LOG" in os.environ:
-            return story.muster.stop_all(signal.SIGCONT)
         self.writer.execute("ROLLBACK")
         self.writer.close()
-
-
-STORIES = ["three_form", "one_of_four_is_lost", "two_of_five_are_lost",
-           "machines_are_renewed",
-           "who_returns_in_time_stays", "a_node_comes_back_with_an_empty_disk",
-           "a_leader_is_removed", "a_command_is_out_of_date", "somebody_uses_etcdctl", "somebody_changes_their_mind", "the_manager_dies_in_each_step",
-           "the_manager_dies_while_a_disk_is_prepared", "agents_die_in_a_join", "agents_die_in_a_removal",
-           "agents_die_while_a_disk_is_prepared", "etcd_answers_a_change_badly", "nothing_is_heard_for_ages", "nobody_decides_for_ages"]
-# Run only if they are named, because they need a Kafka in KAFKA_HOME.
-NAMED = ["the_broker_is_stopped_for_ages"]
-
-
-class GuideTests(unittest.TestCase):
-    def test_every_story_is_told(self):
-        written = [name for name, part in vars(Stories).items() if inspect.isfunction(part) and "with Story(" in inspect.getsource(part)]
-        self.assertEqual(sorted(written), sorted(STORIES + NAMED))
-
-
-class StoryTests(unittest.TestCase):
-    def test_each_story_ends_well(self):
-        wanted = os.environ.get("MUSTER_TEST_STORIES", "").split() or STORIES
-        with concurrent.futures.ThreadPoolExecutor(3) as pool:
-            told = {name: pool.submit(getattr(Stories(), name)) for name in wanted}
-        for name, story in told.items():
-            with self.subTest(story=name):
-                story.result()
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    test_etcd.MUSTER = pathlib.Path(sys.argv[1]).resolve()
-    os.environ["MUSTER_TEST_STORIES"] = " ".join(sys.argv[2:]) or os.environ.get("MUSTER_TEST_STORIES", "")
-    del sys.argv[1:]
-    stoppable.main()

@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Tests what `muster status`, the metrics and the alerts say of a real etcd in trouble.
-
-  test_health.py MUSTER       MUSTER is the built program
-"""
+"""Tests what `muster status`, the metrics and the alerts say of a real etcd in trouble."""
 import contextlib
 import json
 import os
@@ -10,23 +6,25 @@ import pathlib
 import re
 import socket
 import subprocess
-import sys
 import tempfile
 import unittest
 import urllib.request
 from collections.abc import Iterator
 from typing import Any
 
+import pytest
 import yaml
 
-import stoppable
-from etcd_cluster import EtcdCluster, Server, free_ports, wait_for
-from patience import PATIENCE
-from test_etcd_servers import Balancer
+from etcd.etcd_cluster import EtcdCluster, Server, free_ports, wait_for
+from fixtures.patience import PATIENCE
+from etcd.test_etcd_servers import Balancer
+from fixtures import built
+
+pytestmark = pytest.mark.step("etcd-health", "etcd")
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 RULES = ROOT / "packaging/prometheus/muster-alerts.yaml"
-MUSTER = "muster"
+MUSTER = str(built.MUSTER)
 POLICY = ["--voters-min", "3", "--lease", "4s", "--heartbeat-interval", "1s", "--stabilization", "1s", "--trust-delay", "1s",
           "--observation-interval", "1s", "--observation-age-max", "8s"]
 
@@ -326,8 +324,3 @@ class HealthTests(unittest.TestCase):
                      lambda: "has no program prepareNode, startMember, stopMember" in it.run("status").stdout)
             # The program on the PATH says nothing about the one that the hooks start.
             self.assertNotIn("version", it.problems)
-
-
-if __name__ == "__main__":
-    MUSTER = str(pathlib.Path(sys.argv.pop(1)).resolve())
-    stoppable.main()

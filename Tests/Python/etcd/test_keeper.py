@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Tests that a real etcd of `--etcd-run` survives reloads, restarts and wrong settings of its agent.
-
-  test_keeper.py MUSTER      MUSTER is the built program
-"""
+"""Tests that a real etcd of `--etcd-run` survives reloads, restarts and wrong settings of its agent."""
 import contextlib
 import json
 import os
@@ -11,14 +7,16 @@ import re
 import shutil
 import signal
 import subprocess
-import sys
 import unittest
 
-import stoppable
-from patience import PATIENCE, free_ports, wait_for
-from served_log import WAIT, ServedLog
+import pytest
+from fixtures import built
+from fixtures.patience import PATIENCE, free_ports, wait_for
+from serving.served_log import WAIT, ServedLog
 
-MUSTER = "muster"
+pytestmark = pytest.mark.step("etcd-keeper", "etcd")
+
+MUSTER = str(built.MUSTER)
 WRONG_USAGE = 64
 # An address for documentation. No machine has it, so etcd cannot listen there.
 NOT_HERE = "192.0.2.1"
@@ -155,10 +153,3 @@ class KeeperTests(unittest.TestCase):
         self.stop()
         shutil.rmtree(self.data / "member")
         self.log.muster("agent", "--config", self.file, "--beat-evry=1s", code=WRONG_USAGE)
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    MUSTER = os.path.abspath(sys.argv.pop(1))
-    stoppable.main()

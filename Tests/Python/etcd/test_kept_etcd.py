@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Agents that run their own etcd, and the question whether a node may stop: by command, recipe, HTTP and admission review.
-
-  test_kept_etcd.py MUSTER
-"""
+"""Agents that run their own etcd, and the question whether a node may stop: by command, recipe, HTTP and admission review."""
 import contextlib
 import http.client
 import http.server
@@ -18,11 +14,14 @@ import sys
 import threading
 import unittest
 
-import stoppable
-from patience import PATIENCE, free_ports, wait_for
-from served_log import ROOT, WAIT, ServedLog, token_of
+import pytest
+from fixtures import built
+from fixtures.patience import PATIENCE, free_ports, wait_for
+from serving.served_log import ROOT, WAIT, ServedLog, token_of
 
-MUSTER = "muster"
+pytestmark = pytest.mark.step("etcd-kept", "etcd")
+
+MUSTER = str(built.MUSTER)
 NAMES = ("e1", "e2", "e3")
 GUIDE = (ROOT / "docs/guides/upgrading.md").read_text()
 SECRET = "0123456789abcdef"
@@ -249,8 +248,3 @@ class KeptTests(unittest.TestCase):
         wait_for("the gate has seen that", lambda: not refusal("e2", dryRun=True))
         self.log.kill(self.manager)
         wait_for("nothing is allowed without a manager", lambda: "no manager" in refusal("e1"))
-
-
-if __name__ == "__main__":
-    MUSTER = os.path.abspath(sys.argv.pop(1))
-    stoppable.main()

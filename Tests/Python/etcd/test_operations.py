@@ -1,22 +1,19 @@
-#!/usr/bin/env python3
-"""Tests common situations of etcd operators: restored backups, members that moved or never started, a lost majority, users.
-
-  test_operations.py MUSTER [-k NAME]      MUSTER is the built program; MUSTER_TEST_ETCD names a directory with another etcd
-"""
+"""Tests common situations of etcd operators: restored backups, members that moved or never started, a lost majority, users."""
 import contextlib
 import json
 import os
-import pathlib
 import shutil
 import subprocess
-import sys
 import unittest
 
-import stoppable
-import test_etcd
-from agents import Members, Writer, post
-from patience import PATIENCE, free_ports, wait_for
-from test_agents import Muster
+import pytest
+from etcd.agents import Members, Writer, post
+from fixtures.patience import PATIENCE, free_ports, wait_for
+from etcd.harness import EtcdMuster
+from fixtures.built import MUSTER
+from etcd.harness import TIMES
+
+pytestmark = pytest.mark.step("etcd-operations", "etcd")
 
 # A name server that does not answer. Each lookup takes ten minutes.
 NO_NAMES = """
@@ -27,7 +24,7 @@ int getaddrinfo(const char *host, const char *port, const struct addrinfo *hints
     return EAI_AGAIN;
 }
 """
-POLICY = ["--cluster", "kv", "--voters-min", "1", *test_etcd.TIMES]
+POLICY = ["--cluster", "kv", "--voters-min", "1", *TIMES]
 
 
 class OperationsTests(unittest.TestCase):
@@ -49,7 +46,7 @@ class OperationsTests(unittest.TestCase):
         return status["clusters"][0]["health"], [each["sentence"] for each in status["problems"]]
 
     def test_a_member_that_was_added_and_never_started_is_removed(self):
-        with Members(1) as etcd, Muster() as muster:
+        with Members(1) as etcd, EtcdMuster() as muster:
             self.begin(etcd, muster)
             (port,) = free_ports(1)
             wait_for("etcd takes the learner", lambda: self.adds(etcd, f"http://127.0.0.1:{port}"))
@@ -61,11 +58,11 @@ class OperationsTests(unittest.TestCase):
             wait_for("nothing is left of it", lambda: not muster.ask("removals", "--cluster", "kv")["removals"])
 
     def test_a_dry_run_knows_that_a_removed_member_without_hooks_cannot_return(self):
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             self.begin(etcd, muster)
             server = next(each for each in etcd.servers if each is not etcd.leader())
             muster.kill_agent(server.name)
-            words = etcd.agent(test_etcd.MUSTER, "kv", server)
+            words = etcd.agent(MUSTER, "kv", server)
             muster.start("without-hooks", [word for word in words if word not in ("--hooks", etcd.hooks)])
             wait_for("the agent has started", lambda: muster.ask("node", server.name, "--cluster", "kv")["start"] == "2")
             muster.wait("kv", "group/etcd=healthy")
@@ -74,7 +71,7 @@ class OperationsTests(unittest.TestCase):
                      lambda: "no hook startMember" in muster.run("add", server.name, "--cluster", "kv", "--dry-run", check=False).stdout, every=1)
 
     def test_a_stopped_server_is_reported_while_its_removal_waits(self):
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             self.begin(etcd, muster)
             leaving, other = (each for each in etcd.servers if each is not etcd.leader())
             # The leader's agent would carry the removal out.
@@ -107,7 +104,7 @@ class OperationsTests(unittest.TestCase):
             muster.beside(etcd, server, *more)
 
     def test_a_member_that_has_moved_is_corrected_in_the_list_of_etcd(self):
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             self.begin(etcd, muster)
             moved = next(server for server in etcd.servers if server is not etcd.leader())
             other = next(server for server in etcd.servers if server is not moved)
@@ -121,7 +118,7 @@ class OperationsTests(unittest.TestCase):
                              [["command:", "updateAddress", moved.name]] * 3)
 
     def test_a_request_takes_a_wrong_update_of_the_list_back(self):
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             self.begin(etcd, muster)
             moved = next(server for server in etcd.servers if server is not etcd.leader())
             other = next(server for server in etcd.servers if server is not moved)
@@ -134,7 +131,7 @@ class OperationsTests(unittest.TestCase):
             muster.run("verify", "--strict")
 
     def test_all_members_move_in_the_order_of_etcds_manual(self):
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             self.begin(etcd, muster)
             for moved in etcd.servers:
                 other = next(server for server in etcd.servers if server is not moved)
@@ -148,7 +145,7 @@ class OperationsTests(unittest.TestCase):
             self.assertEqual([row for row in muster.journal() if row["event"] == "addressAsked"], [])
 
     def test_an_address_that_a_person_has_changed_in_the_list_stays(self):
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             self.begin(etcd, muster)
             moved = next(server for server in etcd.servers if server is not etcd.leader())
             other = next(server for server in etcd.servers if server is not moved)
@@ -169,7 +166,7 @@ class OperationsTests(unittest.TestCase):
             self.assertEqual(self.listed(other)[moved.name], [new])
 
     def test_the_port_for_clients_is_no_address_for_peers(self):
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             self.begin(etcd, muster)
             leader = etcd.leader()
             wrong = next(server for server in etcd.servers if server is not leader)
@@ -180,7 +177,7 @@ class OperationsTests(unittest.TestCase):
 
     def test_a_learner_that_has_moved_stays_a_learner(self):
         """`member update` turns a learner into a voter in etcd's list, but not in Raft."""
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             self.begin(etcd, muster)
             learner = etcd.new_server()
             wait_for("etcd takes the learner", lambda: self.adds(etcd, learner.peer))
@@ -194,7 +191,7 @@ class OperationsTests(unittest.TestCase):
             self.assertEqual([each["name"] for each in members if each.get("isLearner")], ["e4"])
 
     def test_the_same_address_in_another_form_is_left_as_it_is(self):
-        with Members(1) as etcd, Muster() as muster:
+        with Members(1) as etcd, EtcdMuster() as muster:
             (server,) = etcd.servers
             listed = server.peer
             server.peer = listed.replace("127.0.0.1", "localhost")
@@ -237,7 +234,7 @@ class OperationsTests(unittest.TestCase):
         etcd, (client, peer) = Members(3), free_ports(2)
         for number, server in enumerate(etcd.servers, 1):
             server.client, server.peer = (f"http://127.0.1.{number}:{port}" for port in (client, peer))
-        with etcd, Muster() as muster:
+        with etcd, EtcdMuster() as muster:
             self.begin(etcd, muster)
             first, second = (server for server in etcd.servers if server is not etcd.leader())
             swap(etcd, muster, first, second)
@@ -261,7 +258,7 @@ class OperationsTests(unittest.TestCase):
         self.restore(seen_empty=["e1", "e2", "e3"])
 
     def test_a_snapshot_that_is_restored_on_one_member_is_named(self):
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             self.begin(etcd, muster)
             file, restored, server = etcd.folder / "snapshot", etcd.folder / "restored", etcd.servers[1]
             options = {"check": True, "timeout": PATIENCE, "capture_output": True, "env": {**os.environ, "ETCDCTL_API": "3"}}
@@ -277,7 +274,7 @@ class OperationsTests(unittest.TestCase):
 
     def restore(self, seen_empty):
         """Restores all members while their agents run. The agents of the named nodes look while there is no data."""
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             self.begin(etcd, muster)
             file = etcd.folder / "snapshot"
             leader = etcd.leader()
@@ -315,7 +312,7 @@ class OperationsTests(unittest.TestCase):
             self.assertNotIn("e3", self.listed(etcd.servers[0]))
 
     def test_all_members_are_restarted_one_by_one_and_none_while_it_leads(self):
-        with Members(3) as etcd, Muster() as muster, Writer(etcd) as writer:
+        with Members(3) as etcd, EtcdMuster() as muster, Writer(etcd) as writer:
             self.begin(etcd, muster)
             first_leader = etcd.leader()
             # The test has started the servers. So the restart program writes a request for each restart and waits for
@@ -324,7 +321,7 @@ class OperationsTests(unittest.TestCase):
             program.write_text(f'#!/bin/sh\necho "$MUSTER_NODE" >"{wanted}.new"\nmv "{wanted}.new" "{wanted}"\n'
                                f'while [ -e "{wanted}" ]; do sleep 0.05; done\n')
             program.chmod(0o755)
-            muster.start("upgrade", [test_etcd.MUSTER, "upgrade", "--cluster", "kv", "--id", "v2", "--run", program, "--timeout", "2m"])
+            muster.start("upgrade", [MUSTER, "upgrade", "--cluster", "kv", "--id", "v2", "--run", program, "--timeout", "2m"])
             restarted = []
 
             def is_over():
@@ -348,7 +345,7 @@ class OperationsTests(unittest.TestCase):
             self.assertEqual(writer.missing(), [], "acknowledged writes are gone")
 
     def test_a_lost_majority_is_said_first_and_the_last_member_begins_anew(self):
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             self.begin(etcd, muster)
             last, *lost = etcd.servers
             for server in lost:
@@ -384,7 +381,7 @@ class OperationsTests(unittest.TestCase):
 
     def test_a_lost_voter_is_replaced_in_the_order_that_this_version_of_etcd_allows(self):
         """etcd accepts a new member while a voter is away since 3.5.30 and 3.6.11. Before, the lost voter must leave first."""
-        with Members(5) as etcd, Muster() as muster:
+        with Members(5) as etcd, EtcdMuster() as muster:
             self.begin(etcd, muster)
             muster.run("configure", "--cluster", "kv", "--removal", "observe")
             leader = etcd.leader()
@@ -404,7 +401,7 @@ class OperationsTests(unittest.TestCase):
             self.assertEqual(order[0] < order[1], is_added_first, f"etcd {version}: {issued}")
 
     def test_agents_and_commands_keep_their_time_limits_while_no_name_server_answers(self):
-        with Muster() as muster:
+        with EtcdMuster() as muster:
             library = muster.folder / "names.so"
             subprocess.run(["cc", "-shared", "-fPIC", "-x", "c", "-", "-o", library], input=NO_NAMES, text=True, check=True, timeout=PATIENCE)
             muster.environment["LD_PRELOAD"] = str(library)
@@ -414,7 +411,7 @@ class OperationsTests(unittest.TestCase):
             self.assertIn("does not answer", done.stderr)
 
     def test_a_node_joins_an_etcd_that_asks_who_calls_while_agents_restart(self):
-        with Members(3) as etcd, Muster() as muster:
+        with Members(3) as etcd, EtcdMuster() as muster:
             for words in (("user", "add", "root:secret"), ("user", "grant-role", "root", "root"), ("auth", "enable")):
                 etcd.control(*words)
             (muster.folder / "password").write_text("secret\n")
@@ -431,10 +428,3 @@ class OperationsTests(unittest.TestCase):
             failed = [row["sentence"] for row in muster.journal() if row["event"] == "commandFailed"]
             # etcd refuses changes for five seconds after a disturbance. No other command may fail.
             self.assertEqual([each for each in failed if "startMember" in each or "token" in each or "user" in each], [])
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

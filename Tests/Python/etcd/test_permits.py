@@ -1,23 +1,20 @@
-#!/usr/bin/env python3
-"""Tests permits to stop a node and `muster upgrade` with a real etcd. The judge is etcd: no two servers are down together.
-
-  test_permits.py MUSTER [-k NAME]      MUSTER is the built program
-"""
+"""Tests permits to stop a node and `muster upgrade` with a real etcd. The judge is etcd: no two servers are down together."""
 import contextlib
 import os
-import pathlib
 import re
 import signal
 import subprocess
-import sys
 import time
 import unittest
 
-import stoppable
-import test_etcd
-from agents import Members, Writer
-from patience import PATIENCE, wait_for
-from test_agents import Muster
+import pytest
+from fixtures.built import MUSTER
+from fixtures.patience import PATIENCE, wait_for
+
+from etcd.agents import Members, Writer
+from etcd.harness import EtcdMuster
+
+pytestmark = pytest.mark.step("etcd-permits", "etcd")
 
 # The program of an upgrade. It hands its work to the test, and ends when the test says so.
 PROGRAM = """#!/bin/sh
@@ -30,7 +27,7 @@ REFUSED = 6
 
 class PermitTests(unittest.TestCase):
     def setUp(self):
-        self.etcd, self.muster = self.enterContext(Members(3)), self.enterContext(Muster())
+        self.etcd, self.muster = self.enterContext(Members(3)), self.enterContext(EtcdMuster())
         self.muster.environment["MUSTER_CLUSTER"] = "kv"
         self.servers = {server.name: server for server in self.etcd.servers}
         for server in self.etcd.servers:
@@ -71,7 +68,7 @@ class PermitTests(unittest.TestCase):
         self.assertEqual(self.hold(self.two, "carl", "--until-back", "--wait", seconds=6), REFUSED)
 
     def upgrade(self, *words):
-        self.muster.start("upgrade", [test_etcd.MUSTER, "upgrade", "--id", "v2", "--run", self.program, *words])
+        self.muster.start("upgrade", [MUSTER, "upgrade", "--id", "v2", "--run", self.program, *words])
         return self.muster.processes[-1]
 
     def orders(self):
@@ -137,7 +134,7 @@ class PermitTests(unittest.TestCase):
         self.muster.environment["MUSTER_LOG"] = f"sqlite:{self.muster.folder}/restored.db"
 
     def assert_permit_returns(self):
-        self.muster.start("manager", [test_etcd.MUSTER, "manager"])
+        self.muster.start("manager", [MUSTER, "manager"])
         starts = {name: self.muster.ask("node", name)["start"] for name in self.servers}
         for server in self.etcd.servers:
             self.muster.beside(self.etcd, server)
@@ -201,15 +198,8 @@ class PermitTests(unittest.TestCase):
             self.muster.run("remove", leader.name, "--id", "early", "--valid-for", "10m", "--no-wait")
             wait_for("a manager has read it", lambda: "early" in self.muster.run("log").stdout)
             self.muster.processes[0].kill()
-        self.muster.start("manager", [test_etcd.MUSTER, "manager"])
+        self.muster.start("manager", [MUSTER, "manager"])
         self.muster.wait("kv", "request/early=ended", f"node/{leader.name}=removed")
 
     def member_id(self, name):
         return next(line.split(", ")[0] for line in self.etcd.control("member", "list").splitlines() if f", {name}, " in line)
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

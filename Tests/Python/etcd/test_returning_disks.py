@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Tests that a member of a real etcd works again, whatever disk it starts with, and that a spare can replace any member.
-
-  test_returning_disks.py MUSTER [-k NAME]      MUSTER is the built program
-"""
+"""Tests that a member of a real etcd works again, whatever disk it starts with, and that a spare can replace any member."""
 import base64
 import contextlib
 import json
@@ -12,16 +8,17 @@ import re
 import shlex
 import shutil
 import subprocess
-import sys
 import time
 import unittest
 
-import stoppable
-import test_etcd
-from agents import Members, Writer, post
-from etcd_cluster import NO_ANSWER
-from patience import PATIENCE, wait_for
-from test_agents import Muster
+import pytest
+from fixtures.patience import PATIENCE, wait_for
+
+from etcd.agents import Members, Writer, post
+from etcd.etcd_cluster import NO_ANSWER
+from etcd.harness import EtcdMuster
+
+pytestmark = pytest.mark.step("etcd-returning-disks", "etcd")
 
 TIMES = ["--heartbeat-interval", "1s", "--lease", "6s", "--stabilization", "1s", "--trust-delay", "1s"]
 
@@ -30,7 +27,7 @@ class ReturningDiskTests(unittest.TestCase):
     @contextlib.contextmanager
     def managed(self, etcd):
         """Starts the servers and Muster, and yields a server that does not lead."""
-        with etcd as self.etcd, Muster() as self.muster:
+        with etcd as self.etcd, EtcdMuster() as self.muster:
             for server in etcd.servers:
                 self.muster.beside(etcd, server)
             self.muster.wait("kv", *(f"node/{server.name}=member" for server in etcd.servers), "group/etcd=leader")
@@ -205,7 +202,7 @@ class ReturningDiskTests(unittest.TestCase):
 
     def test_agents_without_etcds_files_rely_only_on_the_votes_of_founders(self):
         for founders, is_refused in ((3, False), (2, True)):
-            with self.subTest(founders), Members(founders) as etcd, Muster() as muster:
+            with self.subTest(founders), Members(founders) as etcd, EtcdMuster() as muster:
                 leader = etcd.leader()
                 follower = next(each for each in etcd.servers if each is not leader)
                 if founders == 2:
@@ -368,10 +365,3 @@ class PeersWithAuthority(Members):
                 place = words.index(other.client)
                 del words[place - 1:place + 1]
         return words
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

@@ -1,23 +1,21 @@
-#!/usr/bin/env python3
 """Follows docs/guides/existing-etcd.md on machines with systemd that share no file, while a client writes and the manager fails.
-
-  test_served_etcd.py MUSTER      MUSTER is the built program
 
 It is skipped without root.
 """
-import pathlib
 import shlex
-import sys
 import time
 
-import stoppable
-from etcd_machines import ETCDCTL
-from patience import wait_for
-from scenes import Scene, guide, running_etcd
-from served_log import WAIT, script
-from test_systemd_etcd import SystemdCase
+import pytest
+from fixtures.built import MUSTER
+from fixtures.patience import wait_for
+from guides.scenes import Scene, guide, running_etcd
+from serving.served_log import WAIT, script
 
-MUSTER = pathlib.Path("muster")
+from etcd.etcd_machines import ETCDCTL
+from etcd.test_systemd_etcd import SystemdCase
+
+pytestmark = pytest.mark.step("https-etcd", "systemd")
+
 WRITER = f"for number in $(seq 100000); do {ETCDCTL} put written/$number x >/dev/null && echo written/$number >>/srv/acknowledged; sleep 0.5; done"
 # Three leases until a node is down, the removal delay, and ten seconds.
 OUTAGE = 30 + 60 + 10
@@ -90,10 +88,3 @@ class ServedEtcdTests(SystemdCase):
         self.manager.run(transfer)
         self.wait_for_voters("e1", "e2", "e4")
         self.ask("verify", "--strict")
-
-
-if __name__ == "__main__":
-    if len(sys.argv) != 2:
-        sys.exit(__doc__)
-    MUSTER = pathlib.Path(sys.argv.pop()).resolve()
-    stoppable.main()

@@ -1,20 +1,17 @@
-#!/usr/bin/env python3
-"""Tests what `muster setup etcd` finds in a real etcd, and what it refuses, on a throwaway machine. It needs root.
-
-  test_setup_command.py MUSTER      MUSTER is the built program
-"""
+"""Tests what `muster setup etcd` finds in a real etcd, and what it refuses, on a throwaway machine. It needs root."""
 import json
 import pathlib
-import sys
 import unittest
 
-import stoppable
-import systemd_machines
-from patience import wait_for
-from scenes import Scene
-from step import leave_out
+import pytest
+from fixtures.built import MUSTER
+from fixtures.patience import wait_for
+from guides.scenes import Scene
 
-MUSTER = pathlib.Path("muster")
+from etcd import systemd_machines
+
+pytestmark = pytest.mark.step("setup-command", "systemd")
+
 SETUP = "muster setup etcd --cluster kv --log https://10.0.0.1:6878 --credential /etc/muster/credential"
 
 
@@ -28,6 +25,7 @@ def flags(port: int, name: str = "e1", between: str = "=") -> str:
     return " ".join(f"--{key}{between}{value}" for key, value in settings(port, name).items())
 
 
+@unittest.skipIf(systemd_machines.lack(), systemd_machines.lack())
 class SetupTests(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
@@ -96,12 +94,3 @@ class SetupTests(unittest.TestCase):
                                 ("--file /srv/policy.yaml", [0, 4, 1]), ("--file /srv/policy.yaml --automation observe", [5, 0, 0])):
             policy = self.machine.run(f"muster configure -c kv {options} >/dev/null; muster policy -c kv -o yaml").stdout
             self.assertEqual([policy.count(f": {mode}\n") for mode in ("observe", "propose", "act")], counts, options)
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    if reason := systemd_machines.lack():
-        leave_out(reason)
-    MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

@@ -1,29 +1,27 @@
-#!/usr/bin/env python3
 """Tests `muster setup etcd` and the shipped hooks on machines with a real systemd, polkit and etcd with TLS.
-
-  test_systemd_etcd.py MUSTER      MUSTER is the built program
 
 It is skipped without root.
 """
 import functools
 import json
-import pathlib
 import re
 import shlex
 import shutil
 import subprocess
-import sys
 import unittest
 from collections.abc import Callable
 
-import stoppable
-import systemd_machines
-import test_etcd
-from etcd_machines import ETCDCTL, TLS, Authority, certify, found, plant
-from neighbours import Neighbours
-from patience import wait_for
-from systemd_machines import SHARED, Machine, Site
-from test_etcd import ROOT, Muster
+import pytest
+from fixtures.built import MUSTER, ROOT
+from fixtures.muster import Muster
+from fixtures.neighbours import Neighbours
+from fixtures.patience import wait_for
+
+from etcd import systemd_machines
+from etcd.etcd_machines import ETCDCTL, TLS, Authority, certify, found, plant
+from etcd.systemd_machines import SHARED, Machine, Site
+
+pytestmark = pytest.mark.step("etcd-systemd", "systemd")
 
 HOOKS = "/usr/share/muster/hooks/etcd"
 SETUP = f"muster setup etcd --cluster kv --log sqlite:{SHARED}/muster.db"
@@ -36,7 +34,7 @@ def on_cluster(test: Callable[["SystemdTests"], None]) -> Callable[["SystemdTest
     """Runs a test beside an observed cluster. If it fails, the logs of the manager and the machines are printed."""
     @functools.wraps(test)
     def run(self: "SystemdTests") -> None:
-        with Muster() as self.muster, Site(self.muster.folder, test_etcd.MUSTER) as self.site:
+        with Muster() as self.muster, Site(self.muster.folder, MUSTER) as self.site:
             self.neighbours = Neighbours(self.site.folder)
             self.adopt()
             test(self)
@@ -282,10 +280,3 @@ class SystemdTests(SystemdCase):
         self.muster.request("add", "e4")
         self.wait_for_voters("e1", "e2", "e4", "e5")
         self.assertTrue(self.site.machines[3].path("/var/lib/muster/e4/etcd/member/wal").exists())
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

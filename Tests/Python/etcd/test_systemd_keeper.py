@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Upgrades, restarts and removes Muster on a machine with a real systemd, beside an etcd of `--etcd-run`. It needs root.
-
-  test_systemd_keeper.py MUSTER      MUSTER is the built program; release 4 is built, unless MUSTER_RELEASED names its program
-"""
+"""Upgrades, restarts and removes Muster on a machine with a real systemd, beside an etcd of `--etcd-run`. It needs root."""
 import os
 import pathlib
 import re
@@ -11,13 +7,16 @@ import subprocess
 import sys
 import unittest
 
-import released
-import stoppable
-import systemd_machines
-import test_etcd
-from patience import wait_for
-from systemd_machines import SHARED, Site
-from test_etcd import ROOT, Muster
+import pytest
+from fixtures import released
+from fixtures.built import MUSTER, ROOT
+from fixtures.muster import Muster
+from fixtures.patience import wait_for
+
+from etcd import systemd_machines
+from etcd.systemd_machines import SHARED, Site
+
+pytestmark = pytest.mark.step("etcd-keeper-systemd", "systemd")
 
 UNIT = "muster-agent@e1"
 UNIT_FILE = "packaging/systemd/muster-agent@.service"
@@ -44,8 +43,8 @@ class SystemdKeeperTests(unittest.TestCase):
         # The agent shares the manager's log as another user.
         for file in [self.muster.folder, *self.muster.folder.glob("muster.db*")]:
             file.chmod(0o777)
-        self.machine = machine = self.enterContext(Site(self.muster.folder, test_etcd.MUSTER)).new_machine()
-        subprocess.run([ROOT / "packaging/install", test_etcd.MUSTER, machine.folder], check=True, capture_output=True)
+        self.machine = machine = self.enterContext(Site(self.muster.folder, MUSTER)).new_machine()
+        subprocess.run([ROOT / "packaging/install", MUSTER, machine.folder], check=True, capture_output=True)
         # The policy of this machine may forbid packages to restart services.
         (machine.folder / "usr/sbin").mkdir()
         (machine.folder / "usr/sbin/policy-rc.d").symlink_to("../bin/true")
@@ -78,7 +77,7 @@ class SystemdKeeperTests(unittest.TestCase):
     def upgrade(self) -> str:
         """Does what dpkg does, and returns what the new package says."""
         self.run_script(of_release_4("packaging/debian/muster.prerm"), "upgrade")
-        self.unpack(test_etcd.MUSTER, (ROOT / UNIT_FILE).read_text())
+        self.unpack(MUSTER, (ROOT / UNIT_FILE).read_text())
         self.run_script(of_release_4("packaging/debian/muster.postrm"), "upgrade")
         return self.run_script((ROOT / "packaging/debian/muster.postinst").read_text(), "configure", "0.28.1")
 
@@ -165,10 +164,3 @@ class SystemdKeeperTests(unittest.TestCase):
         self.assertEqual(self.machine.state(UNIT), "inactive")
         self.assertNotIn("has requested the removal", self.said())
         self.assertEqual(self.servers(), self.server)
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

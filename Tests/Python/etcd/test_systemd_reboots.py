@@ -1,16 +1,12 @@
-#!/usr/bin/env python3
-"""Tests that a permit outlasts the reboot of a machine with a real systemd. It needs root.
-
-  test_systemd_reboots.py MUSTER      MUSTER is the built program
-"""
-import pathlib
+"""Tests that a permit outlasts the reboot of a machine with a real systemd. It needs root."""
 import shutil
-import sys
 
-import stoppable
-import test_etcd
-from systemd_machines import UNITS, Machine
-from test_systemd_etcd import SystemdCase, on_cluster
+import pytest
+
+from etcd.systemd_machines import UNITS, Machine
+from etcd.test_systemd_etcd import SystemdCase, on_cluster
+
+pytestmark = pytest.mark.step("etcd-reboots", "systemd")
 
 TIMED_OUT = 8
 
@@ -36,10 +32,3 @@ class RebootTests(SystemdCase):
     def test_a_permit_waits_for_a_scheduled_shutdown_and_for_a_new_boot(self) -> None:
         self.assert_ends_only_after_a_reboot("e1", self.old[0], "systemctl restart etcd; shutdown -r +60")
         self.assert_ends_only_after_a_reboot("e2", self.old[1], "systemctl restart etcd", "--reboots")
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

@@ -4,10 +4,10 @@ import hashlib
 import pathlib
 import shutil
 
-from etcd_machines import Authority
-from kraft_cluster import CLUSTER, HOME, LOGGING
-from patience import wait_for
-from systemd_machines import UNITS, Machine
+from etcd.etcd_machines import Authority
+from etcd.systemd_machines import UNITS, Machine
+from fixtures.patience import wait_for
+from kafka_controllers.kraft_cluster import CLUSTER, HOME, LOGGING
 
 KAFKA_LIBRARIES = (HOME / "libs").resolve()
 ZOOKEEPER_LIBRARIES = ":".join(f"/usr/share/java/{name}.jar" for name in ("zookeeper", "slf4j-simple", "netty-codec", "netty-resolver"))

@@ -9,8 +9,9 @@ import tempfile
 import time
 from typing import Self
 
-from patience import wait_for
-from transcript import Example, Page, agrees
+from fixtures.patience import wait_for
+
+from guides.transcript import Example, Page, agrees
 
 REWRITES = os.environ.get("MUSTER_REWRITE") == "1"
 # A reader types more slowly than Muster decides. So a command that only looks may be repeated for some seconds, but no other.

@@ -7,14 +7,15 @@ import tempfile
 import zipfile
 from collections.abc import Callable
 
-import founders
-from etcd_machines import ETCDCTL, Authority, certify, found, plant
-from neighbours import Neighbours
-from patience import wait_for
-from reader import Reader, Terminal
-from step import ROOT
-from systemd_machines import ENVIRONMENT, SHARED, UNITS, Machine, Site
-from transcript import Page
+from etcd.etcd_machines import ETCDCTL, Authority, certify, found, plant
+from etcd.systemd_machines import ENVIRONMENT, SHARED, UNITS, Machine, Site
+from fixtures.built import ROOT
+from fixtures.neighbours import Neighbours
+from fixtures.patience import wait_for
+
+from guides import founders
+from guides.reader import Reader, Terminal
+from guides.transcript import Page
 
 
 def guide(name: str) -> Page:

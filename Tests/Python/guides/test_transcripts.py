@@ -1,38 +1,27 @@
-#!/usr/bin/env python3
 """Runs the commands of guides as they are written, and compares their output. It needs root.
-
-  test_transcripts.py MUSTER GUIDE...      MUSTER is the built program, and GUIDE a name such as existing-etcd
 
 With MUSTER_REWRITE=1, output that differs is written to the guide. Review the difference.
 """
-import pathlib
-import sys
-import unittest
+import pytest
+from etcd import systemd_machines
 
-import stoppable
-import systemd_machines
-from scenes import SCENES, Scene, guide
-from step import leave_out
+from guides.scenes import SCENES, WITH_KAFKA, Scene, guide
 
-MUSTER = pathlib.Path("muster")
-NAMES: list[str] = []
+# The scenes of other guides begin with commands or settings of these.
+BEGINNINGS = ("auditing", "existing-etcd", "nats", "publishing", "zookeeper")
 
 
-class TranscriptTests(unittest.TestCase):
-    def test_the_commands_print_what_is_shown(self) -> None:
-        for name in NAMES:
-            with self.subTest(name), Scene(MUSTER) as scene:
-                SCENES[name](scene)
-                scene.reader.follow(guide(name))
-                scene.neighbours.check()
+def of_guide(name: str):
+    pages = [f"docs/guides/{page}.md" for page in (name, *BEGINNINGS)]
+    needs = [pytest.mark.kafka] if name in WITH_KAFKA else []
+    return pytest.param(name, marks=[pytest.mark.step(f"guide-{name}", "guides"), pytest.mark.reads(*pages), *needs])
 
 
-if __name__ == "__main__":
-    NAMES = [word for word in sys.argv[2:] if word in SCENES]
-    if not NAMES:
-        sys.exit(__doc__)
+@pytest.mark.parametrize("name", [of_guide(name) for name in SCENES])
+def test_the_commands_print_what_is_shown(muster, name):
     if reason := systemd_machines.lack():
-        leave_out(reason)
-    MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    sys.argv = [word for word in sys.argv if word not in NAMES]
-    stoppable.main()
+        pytest.skip(reason)
+    with Scene(muster) as scene:
+        SCENES[name](scene)
+        scene.reader.follow(guide(name))
+        scene.neighbours.check()

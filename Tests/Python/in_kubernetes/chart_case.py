@@ -3,26 +3,33 @@ import concurrent.futures
 import json
 import pathlib
 import shutil
-import sys
 import tempfile
 import time
 import unittest
 
-import control_plane
-import stoppable
-from kubelet import Kubelet
-from patience import wait_for
-from reader import Reader, Terminal
-from step import ROOT, leave_out
+import pytest
+from fixtures import images
+from fixtures.built import ROOT
+from fixtures.patience import wait_for
+from guides.reader import Reader, Terminal
+from runner import apart
+
+from in_kubernetes import control_plane
+from in_kubernetes.kubelet import Kubelet
 
 CHART = "packaging/helm/muster"
 IMAGES: dict[str, pathlib.Path] = {}
 
 
+@pytest.mark.image
+@pytest.mark.unbuilt
+@pytest.mark.apart(namespaces=apart.MACHINE, environment=control_plane.programs)
 class ChartCase(unittest.TestCase):
     release = ""
 
     def setUp(self):
+        control_plane.make_network()
+        IMAGES.update({f"localhost/{root.name}": root for root in images.ROOTS.iterdir()})
         self.began = time.monotonic()
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="muster-kubernetes-")))
         self.api = self.enterContext(control_plane.ControlPlane(self.folder))
@@ -83,14 +90,3 @@ class ChartCase(unittest.TestCase):
             answers = sorted(pool.map(self.evict, [f"{name}-{number}" for number in range(3)]))
         self.assertEqual([status for status, _ in answers], [201, 429, 429], answers)
         self.tell(f"one of three evictions is allowed; {answers[1][1]}")
-
-
-def main() -> None:
-    """The first argument is the folder with the unpacked images of the step `image`."""
-    roots = pathlib.Path(sys.argv[1]).resolve()
-    if not roots.exists():
-        leave_out("the step `image` has not made the images")
-    control_plane.enter()
-    del sys.argv[1]
-    IMAGES.update({f"localhost/{root.name}": root for root in roots.iterdir()})
-    stoppable.main()

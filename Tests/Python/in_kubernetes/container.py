@@ -9,7 +9,7 @@ import subprocess
 import time
 import urllib.request
 
-import pod_files
+from in_kubernetes import pod_files
 
 NAMESPACES = ["--mount", "--pid", "--net", "--uts", "--root", "--wd"]
 

@@ -1,40 +1,37 @@
 """Kubernetes' own API server, controllers and scheduler, with kubectl and Helm. They run in the network namespace of the test."""
+import contextlib
 import json
 import os
 import pathlib
 import secrets
-import shutil
 import ssl
 import subprocess
-import sys
 import urllib.error
 import urllib.request
 
-from patience import PATIENCE, wait_for
-from step import ROOT, leave_out
+from fixtures.built import ROOT
+from fixtures.patience import PATIENCE, wait_for
+from releases import fetching
+from releases.versions import KUBERNETES
+from runner import apart
 
 ADDRESS = "10.90.0.1"
-PROGRAMS = ROOT / ".build/kubernetes"
-PACKAGES = ["kubernetes-server=1.34.3", "kubernetes-client=1.34.3", "kubernetes-helm=4.2.0", "etcd"]
+PROGRAMS = pathlib.Path(os.environ.get("MUSTER_TEST_KUBERNETES", "/nonexistent"))
+PACKAGES = [f"kubernetes-server={KUBERNETES}", f"kubernetes-client={KUBERNETES}", "kubernetes-helm=4.2.0", "etcd"]
 CONTROLLERS = ("statefulset,disruption,garbagecollector,serviceaccount,persistentvolume-binder,pvc-protection,pv-protection,"
                "root-ca-cert-publisher,namespace,nodelifecycle,taint-eviction-controller,podgc")
 
 
-def enter() -> None:
-    """Installs the programs, and runs this test again with its own network, mounts and processes. Nothing outlives it."""
-    if os.getpid() == 1:
-        for line in ("link set lo up", "link add pods address 02:00:00:00:00:01 type bridge", f"address add {ADDRESS}/16 dev pods", "link set pods up"):
-            subprocess.run(["ip", *line.split()], check=True)
-        return
-    if os.geteuid() != 0 or not shutil.which("micromamba"):
-        leave_out("it needs root and micromamba")
-    if not (PROGRAMS / "complete").exists():
-        shutil.rmtree(PROGRAMS, ignore_errors=True)
-        subprocess.run(["micromamba", "create", "--yes", "--quiet", "--prefix", PROGRAMS, "--channel", "conda-forge", "--override-channels", *PACKAGES],
-                       check=True)
-        (PROGRAMS / "complete").touch()
-    environment = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
-    os.execvpe("unshare", ["unshare", "--net", "--pid", "--mount-proc", "--fork", "--kill-child", sys.executable, *sys.argv], environment)
+@contextlib.contextmanager
+def programs():
+    """Fetches the programs, which is impossible in the network of a test."""
+    yield {"MUSTER_TEST_KUBERNETES": str(fetching.from_conda(*PACKAGES))}
+
+
+def make_network() -> None:
+    apart.require(apart.MACHINE)
+    for line in ("link set lo up", "link add pods address 02:00:00:00:00:01 type bridge", f"address add {ADDRESS}/16 dev pods", "link set pods up"):
+        subprocess.run(["ip", *line.split()], check=True)
 
 
 def certificate(folder: pathlib.Path, names: str) -> None:

@@ -8,9 +8,8 @@ import time
 import urllib.error
 import urllib.request
 
-import chart_case
-import control_plane
-from chart_case import CHART
+from in_kubernetes import chart_case, control_plane
+from in_kubernetes.chart_case import CHART
 
 INSTALL = f"helm install kv {CHART} --set image=localhost/muster-etcd"
 QUICK = "--set etcd.policy.trust-delay=3s,etcd.policy.stabilization=3s"

@@ -8,10 +8,11 @@ import subprocess
 import threading
 import time
 
-import pod_files
-from container import Container
-from control_plane import ControlPlane
-from patience import wait_for
+from fixtures.patience import wait_for
+
+from in_kubernetes import pod_files
+from in_kubernetes.container import Container
+from in_kubernetes.control_plane import ControlPlane
 
 
 @dataclasses.dataclass

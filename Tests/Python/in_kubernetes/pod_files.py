@@ -5,7 +5,7 @@ import pathlib
 import re
 import time
 
-from control_plane import ADDRESS, ControlPlane
+from in_kubernetes.control_plane import ADDRESS, ControlPlane
 
 
 def expand(text: str, variables: dict[str, str]) -> str:

@@ -1,17 +1,16 @@
-#!/usr/bin/env python3
-"""Installs the chart with etcd and TLS, and disturbs it while a client writes.
-
-  test_etcd_chart.py IMAGES
-"""
+"""Installs the chart with etcd and TLS, and disturbs it while a client writes."""
 import base64
 import ssl
 import time
 import urllib.request
 
-import chart_case
+import pytest
 import yaml
-from etcd_case import INSTALL, EtcdCase, QuorumWatch
-from step import ROOT
+from fixtures.built import ROOT
+
+from in_kubernetes.etcd_case import INSTALL, EtcdCase, QuorumWatch
+
+pytestmark = pytest.mark.step("kubernetes-etcd", "kubernetes")
 
 
 class EtcdTests(EtcdCase):
@@ -153,7 +152,3 @@ class EtcdTests(EtcdCase):
         self.assertNotEqual(self.api.get("pods/kv-etcd-1")["spec"]["nodeName"], machine)
         self.api.run("kubectl scale statefulset kv-etcd --replicas=0")
         self.until("etcd is shut down", lambda: len(self.api.get("pods")["items"]) == 1)
-
-
-if __name__ == "__main__":
-    chart_case.main()

@@ -1,11 +1,10 @@
-#!/usr/bin/env python3
-"""Follows docs/guides/kubernetes-recovery.md after the loss of most volumes, and of all.
+"""Follows docs/guides/kubernetes-recovery.md after the loss of most volumes, and of all."""
+import pytest
+from guides.scenes import guide
 
-  test_etcd_recovery.py IMAGES
-"""
-import chart_case
-from etcd_case import EtcdCase
-from scenes import guide
+from in_kubernetes.etcd_case import EtcdCase
+
+pytestmark = pytest.mark.step("kubernetes-recovery", "kubernetes")
 
 
 class RecoveryTests(EtcdCase):
@@ -48,7 +47,3 @@ class RecoveryTests(EtcdCase):
         self.follow("Begin again after all volumes are lost")
         self.settle("installed anew")
         self.assertEqual(self.kept(), [""] * 3)
-
-
-if __name__ == "__main__":
-    chart_case.main()

@@ -1,19 +1,17 @@
-#!/usr/bin/env python3
-"""Disturbs the chart's etcd with what Kubernetes' own controllers do, while a client writes.
-
-  test_etcd_repairs.py IMAGES [CLASS]
-"""
+"""Disturbs the chart's etcd with what Kubernetes' own controllers do, while a client writes."""
 import json
 import time
 
-import chart_case
-from chart_case import CHART
-from etcd_case import QUICK, EtcdCase
+import pytest
+
+from in_kubernetes.chart_case import CHART
+from in_kubernetes.etcd_case import QUICK, EtcdCase
 
 HOLD_SECONDS = 25
 SIDECAR = {"name": "sidecar", "image": "localhost/missing", "securityContext": {"allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}}}
 
 
+@pytest.mark.step("kubernetes-gate", "kubernetes")
 class GateTests(EtcdCase):
     def test_no_pod_goes_at_the_cost_of_the_quorum(self):
         """Without the budget, only the gate protects."""
@@ -76,6 +74,7 @@ class GateTests(EtcdCase):
         self.until("the cluster is well", lambda: self.status()[0] == 0)
 
 
+@pytest.mark.step("kubernetes-machines", "kubernetes")
 class MachineTests(EtcdCase):
     def test_muster_is_not_in_the_way_of_a_repair(self):
         self.api.run("kubectl cordon w3 w4 w5")
@@ -138,7 +137,3 @@ class MachineTests(EtcdCase):
         self.api.run(f"kubectl taint node {machine} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute")
         self.until("its pods are gone", lambda: all(pod["spec"].get("nodeName") != machine for pod in self.api.get("pods")["items"]))
         self.settle("the pods of the dead machine have moved")
-
-
-if __name__ == "__main__":
-    chart_case.main()

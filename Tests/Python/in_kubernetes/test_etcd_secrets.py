@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Installs the chart as tools do that only render it, and upgrades an installation of release 4, while a client writes.
-
-  test_etcd_secrets.py IMAGES [CLASS]
-"""
+"""Installs the chart as tools do that only render it, and upgrades an installation of release 4, while a client writes."""
 import base64
 import json
 import os
@@ -11,12 +7,13 @@ import re
 import shutil
 import subprocess
 
-import chart_case
-import control_plane
-import released
+import pytest
 import yaml
-from chart_case import CHART, IMAGES
-from etcd_case import QUICK, EtcdCase
+from fixtures import released
+
+from in_kubernetes import control_plane
+from in_kubernetes.chart_case import CHART, IMAGES
+from in_kubernetes.etcd_case import QUICK, EtcdCase
 
 RENDER = f"helm template kv {CHART} --set image=localhost/muster-etcd"
 APPLY = "| kubectl apply --server-side -f -"
@@ -25,6 +22,7 @@ USUAL = ("--set networkPolicy.enabled=true,etcd.priorityClassName=high,manager.p
          "etcd.podLabels.team=a,manager.podLabels.team=a,etcd.podAnnotations.note=b,manager.podAnnotations.note=b")
 
 
+@pytest.mark.step("kubernetes-rendering", "kubernetes")
 class RenderingTests(EtcdCase):
     def secrets(self):
         return [self.api.get(f"secrets/kv-muster-{name}").get("data") for name in ("access", "agents")]
@@ -114,6 +112,7 @@ class RenderingTests(EtcdCase):
         yield from ((name, value) for name, values in limits.items() for value in values.split())
 
 
+@pytest.mark.step("kubernetes-upgrade", "kubernetes")
 class UpgradeTests(EtcdCase):
     def image_with(self, program):
         """The present image with another program, and the libraries of its build."""
@@ -138,7 +137,3 @@ class UpgradeTests(EtcdCase):
             self.assertEqual(self.members(), members)
             self.assertEqual(self.api.get("/apis/policy/v1/namespaces/default/poddisruptionbudgets/kv-etcd")["spec"]["minAvailable"], 2)
             self.until("the cluster is well", lambda: self.status()[0] == 0)
-
-
-if __name__ == "__main__":
-    chart_case.main()

@@ -1,16 +1,16 @@
-#!/usr/bin/env python3
-"""Puts the agent and the gate beside a RabbitMQ that runs already, with the commands of the guide. With KAFKA_HOME, the log is on Kafka.
-
-  test_rabbitmq_chart.py IMAGES
-"""
+"""Puts the agent and the gate beside a RabbitMQ that runs already, with the commands of the guide. With KAFKA_HOME, the log is on Kafka."""
 import os
 import re
 import signal
 
-import brokers
-import chart_case
-from control_plane import ADDRESS
-from step import ROOT
+import pytest
+from fixtures.built import ROOT
+from kafka_log import brokers
+
+from in_kubernetes import chart_case
+from in_kubernetes.control_plane import ADDRESS
+
+pytestmark = pytest.mark.step("kubernetes-rabbitmq", "kubernetes")
 
 # Its names and volumes are those of RabbitMQ's operator.
 BROKERS = """
@@ -81,7 +81,3 @@ class RabbitTests(chart_case.ChartCase):
         self.evict_three_at_once("mq-server")
         self.until("the broker is back", lambda: self.is_settled("mq-server", 3))
         self.assertEqual([event["event"] for event in self.events("nodeWentAway", "nodeReleased", "commandIssued")], ["nodeWentAway", "nodeReleased"])
-
-
-if __name__ == "__main__":
-    chart_case.main()

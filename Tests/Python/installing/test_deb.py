@@ -1,7 +1,4 @@
-#!/usr/bin/env python3
 """Tests that the Debian package and the tar archive install and work on Debian 12, 13 and sid without Swift, and keep the user's files.
-
-  test_deb.py PROGRAM      PROGRAM is a built muster that contains the Swift runtime: swift build --static-swift-stdlib
 
 The test installs a minimal Debian in a temporary directory. This needs root permissions, debootstrap and the network.
 """
@@ -11,18 +8,26 @@ import pathlib
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 
-import debian_root
-import stoppable
-from patience import PATIENCE, free_ports
-from reader import Reader, Terminal
-from transcript import Page
+import pytest
+from fixtures import debian_root
+from fixtures.patience import PATIENCE, free_ports
+from guides.reader import Reader, Terminal
+from guides.transcript import Page
+from fixtures.images import PROGRAM
+from releases import versions
+
+pytestmark = [
+    pytest.mark.step("debian-package", "package"),
+    pytest.mark.image,
+    pytest.mark.unbuilt,
+    pytest.mark.reads("docs/guides/alerts.md", "CHANGELOG.md"),
+]
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-PROGRAM = "muster"
+PACKAGE = ARCHIVE = ""
 LOG = "sqlite:/var/lib/muster/muster.db"
 
 
@@ -32,6 +37,16 @@ def run(*words, seconds=600, **options):
     if done.returncode:
         raise AssertionError(f"{' '.join(map(str, words))}: exit {done.returncode}\n{done.stdout[-8000:]}")
     return done.stdout
+
+
+def setUpModule():
+    global PACKAGE, ARCHIVE
+    debian_root.require("lintian")
+    output = unittest.enterModuleContext(tempfile.TemporaryDirectory(prefix="muster-test-"))
+    # With fast compression, which saves time.
+    made = subprocess.check_output([ROOT / "packaging/deb", "--program", PROGRAM, "--output", output], text=True,
+                                   env={**os.environ, "DPKG_DEB_COMPRESSOR_TYPE": "gzip", "DPKG_DEB_COMPRESSOR_LEVEL": "1"})
+    PACKAGE, ARCHIVE = made.splitlines()
 
 
 def digests(folder):
@@ -181,7 +196,10 @@ class Debian12Tests(TemporaryFolderTests):
         self.inside("runuser -u muster -- muster dev --folder /var/lib/muster", seconds=600)
         self.assertRegex(self.inside(f"runuser -u muster -- muster log --log {LOG}"), r"(?s)nodeJoined +\S+ +n4 .*nodeRemoved +\S+ +n4 ")
         self.serve()
-        print(self.inside("dpkg-query -W 'libsqlite3*' 'libmicrohttpd*' 'libgnutls*'"), file=sys.stderr)
+        libraries = self.inside("dpkg-query -W 'libsqlite3*' 'libmicrohttpd*' 'libgnutls*'")
+        for release in versions.RELEASES:
+            if isinstance(self, DebianSidTests) and (release.step, release.source) == ("debian-package", "Debian sid"):
+                self.assertIn(release.version, libraries, "update the table of versions")
         (self.debian / "etc/muster/muster.yaml").write_text(f"log: {LOG}\n")
         self.inside("systemctl enable muster-manager.service muster-agent@n1.service")
         self.assertEqual(len(list(wants.glob("muster*"))), 2)
@@ -211,18 +229,3 @@ class Debian13Tests(Debian12Tests):
 
 class DebianSidTests(Debian12Tests):
     name = "sid"
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    PROGRAM = pathlib.Path(sys.argv.pop(1)).resolve()
-    debian_root.require("lintian")
-    with tempfile.TemporaryDirectory(prefix="muster-test-") as output:
-        # With fast compression, which saves time.
-        made = subprocess.run([ROOT / "packaging/deb", "--program", PROGRAM, "--output", output], stdout=subprocess.PIPE, text=True,
-                              env={**os.environ, "DPKG_DEB_COMPRESSOR_TYPE": "gzip", "DPKG_DEB_COMPRESSOR_LEVEL": "1"})
-        if made.returncode:
-            sys.exit("the package could not be made")
-        PACKAGE, ARCHIVE = made.stdout.splitlines()
-        stoppable.main()

@@ -1,24 +1,22 @@
-#!/usr/bin/env python3
-"""Compares the files in docker/ with the program and the repository. It needs no container engine.
-
-  test_docker.py MUSTER      MUSTER is the built program
-"""
+"""Compares the files in docker/ with the program and the repository. It needs no container engine."""
 import json
 import pathlib
 import re
 import shutil
 import socket
 import subprocess
-import sys
 import tempfile
 import unittest
 
+import pytest
 import yaml
 
-from patience import PATIENCE
+from fixtures.patience import PATIENCE
+from fixtures.built import MUSTER
+
+pytestmark = pytest.mark.step("docker-files", "program")
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-MUSTER = "muster"
 
 
 def help_of(*words):
@@ -123,10 +121,3 @@ class DockerTests(unittest.TestCase):
                 self.assertTrue(port.startswith("127.0.0.1:"), "open to the network")
         (server,) = re.findall(r"kafka://([^/]+)/", services["manager"]["environment"]["MUSTER_LOG"])
         self.assertIn(f"INSIDE://{server}", services["kafka"]["environment"]["KAFKA_ADVERTISED_LISTENERS"])
-
-
-if __name__ == "__main__":
-    if len(sys.argv) != 2:
-        sys.exit(__doc__)
-    MUSTER = pathlib.Path(sys.argv.pop()).resolve()
-    unittest.main(verbosity=2)

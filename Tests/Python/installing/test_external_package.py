@@ -1,18 +1,17 @@
-#!/usr/bin/env python3
-"""Tests that another Swift package can use MusterClient and MusterManager by the git URL of this repository.
-
-  test_external_package.py MUSTER      MUSTER is the built program, with which simulated nodes publish
-"""
+"""Tests that another Swift package can use MusterClient and MusterManager by the git URL of this repository."""
 import os
 import pathlib
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 
-import fleet
-from patience import PATIENCE, wait_for
+import pytest
+from fixtures import fleet
+from fixtures.patience import PATIENCE, wait_for
+from fixtures.built import MUSTER
+
+pytestmark = pytest.mark.step("external-package", "package")
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 MANIFEST = """\
@@ -59,7 +58,6 @@ managing.cancel()
 try await managing.value
 """
 POLICY = ["--join-policy", "open", "--trust-delay", "100ms", "--stabilization", "400ms", "--lease", "60s", "--observation-age-max", "60s"]
-MUSTER = "muster"
 
 
 def run(*words, cwd, seconds=1200):
@@ -117,8 +115,3 @@ class ExternalPackageTests(unittest.TestCase):
                 nodes.close()
         self.assertEqual(nodes.members, dict.fromkeys(("n1", "n2", "n4"), "voter"))
         return output
-
-
-if __name__ == "__main__":
-    MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    unittest.main()

@@ -1,7 +1,4 @@
-#!/usr/bin/env python3
 """Builds docker/Dockerfile with buildah, and runs the image.
-
-  test_image.py FOLDER      FOLDER becomes .build of the image's first stage, so it keeps the release build for other steps
 
 No registry is asked. Both base images are made from debootstrap, and the one for Swift gets the toolchain of this machine.
 """
@@ -10,15 +7,16 @@ import os
 import pathlib
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 
-import debian_root
-import stoppable
-from step import ROOT
+import pytest
+from fixtures import debian_root, images
+from fixtures.built import ROOT
+from fixtures.images import BUILD
 
-BUILD = ROOT / ".build/image"
+pytestmark = [pytest.mark.step("image", "image"), pytest.mark.unbuilt, pytest.mark.timeout(7200)]
+
 # What the toolchain needs. The official image contains it.
 FOR_SWIFT = "binutils gcc git libc6-dev libcurl4 libedit2 libncurses6 libsqlite3-0 libstdc++-12-dev libxml2 tzdata"
 
@@ -35,6 +33,9 @@ class ImageTests(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
+        debian_root.require("buildah")
+        digest = images.digest_of_sources()
+        images.STAMP.unlink(missing_ok=True)
         # Each layer is a complete copy, and the usual folder of the tests is in memory.
         cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="muster-image-", dir="/var/tmp")))
         lines = (ROOT / "docker/Dockerfile").read_text().splitlines()
@@ -51,7 +52,7 @@ class ImageTests(unittest.TestCase):
         toolchain = pathlib.Path(shutil.which("swift")).resolve().parents[1]
         BUILD.mkdir(parents=True, exist_ok=True)
         # The steps for Kubernetes run pods from these folders.
-        roots = BUILD / "roots"
+        roots = images.ROOTS
         shutil.rmtree(roots, ignore_errors=True)
         roots.mkdir()
         for target in ("muster", "etcd", "rabbitmq"):
@@ -62,6 +63,7 @@ class ImageTests(unittest.TestCase):
         broker = cls.buildah("from", "--pull-never", debian)
         cls.buildah("run", broker, "sh", "-ec", "apt-get update; apt-get install -y --no-install-recommends rabbitmq-server")
         cls.unpack(broker, roots / "rabbitmq")
+        images.STAMP.write_text(digest)
         cls.container = cls.buildah("from", "--pull-never", "localhost/muster")
         cls.settings = json.loads(cls.buildah("inspect", "--type", "image", "localhost/muster"))["OCIv1"]["config"]
 
@@ -89,11 +91,3 @@ class ImageTests(unittest.TestCase):
         of_n4 = [event["event"] for event in events if event.get("node") == "n4"]
         self.assertLess(of_n4.index("nodeJoined"), of_n4.index("nodeRemoved"))
         self.assertEqual(json.loads(self.inside(*muster, "verify", *log, "-o", "json"))["findings"], [])
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
-    debian_root.require("buildah")
-    stoppable.main()

@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Tests packaging/: the installed files, completions, manual pages, systemd units, and messages to systemd.
-
-  test_packaging.py MUSTER      MUSTER is the built program
-"""
+"""Tests packaging/: the installed files, completions, manual pages, systemd units, and messages to systemd."""
 import contextlib
 import functools
 import json
@@ -14,15 +10,16 @@ import signal
 import socket
 import sqlite3
 import subprocess
-import sys
 import tempfile
 import unittest
 
-import stoppable
-from patience import PATIENCE, closed_port, wait_for
+import pytest
+from fixtures.patience import PATIENCE, closed_port, wait_for
+from fixtures.built import MUSTER
+
+pytestmark = [pytest.mark.step("packaging", "program"), pytest.mark.reads("docs/guides/alerts.md", "CHANGELOG.md")]
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-MUSTER = "muster"
 UNITS = ["muster-manager.service", "muster-agent@.service", "muster-serve.service"]
 
 
@@ -35,6 +32,7 @@ def installed():
     """A temporary directory with the installed files, for all tests."""
     folder = tempfile.TemporaryDirectory(prefix="muster-installed-")
     unittest.addModuleCleanup(folder.cleanup)
+    unittest.addModuleCleanup(installed.cache_clear)
     done = run(ROOT / "packaging/install", MUSTER, folder.name)
     if done.returncode:
         raise AssertionError(done.stderr)
@@ -483,10 +481,3 @@ class ChartTests(unittest.TestCase):
                 wanted[name] = {"$ref": f"#/definitions/{forms[form]}"}
         known = {*definitions["managerOption"]["enum"], *definitions["agentOption"]["enum"]}
         self.assertEqual(definitions["settings"]["properties"], {name: form for name, form in wanted.items() if name in known})
-
-
-if __name__ == "__main__":
-    if len(sys.argv) != 2:
-        sys.exit(__doc__)
-    MUSTER = pathlib.Path(sys.argv.pop()).resolve()
-    stoppable.main()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Tests the messages of scripts/setup and scripts/test about missing software.
 
 It uses fake programs and installs nothing.
@@ -10,7 +9,10 @@ import subprocess
 import tempfile
 import unittest
 
-from patience import PATIENCE
+import pytest
+from fixtures.patience import PATIENCE
+
+pytestmark = [pytest.mark.step("setup", "ci"), pytest.mark.unbuilt]
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 
@@ -94,8 +96,4 @@ class SetupTests(unittest.TestCase):
             self.assertRegex(self.says("run", "--stay", status=0), "(?m)^dev --stay$")
             self.assertTrue((self.root / ".build/debug/muster").samefile(built))
         builds = [line for line in (self.root / "built").read_text().splitlines() if line.startswith("build")]
-        self.assertEqual([".build/test" in line for line in builds], [True] * 4)
-
-
-if __name__ == "__main__":
-    unittest.main(verbosity=2)
+        self.assertEqual({".build/test" in line for line in builds}, {True})

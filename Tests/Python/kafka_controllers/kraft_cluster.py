@@ -9,8 +9,8 @@ import subprocess
 import sys
 import tempfile
 
-from neighbours import Neighbours
-from patience import PATIENCE, free_ports
+from fixtures.neighbours import Neighbours
+from fixtures.patience import PATIENCE, free_ports
 
 HOME = pathlib.Path(os.environ.get("KAFKA_DISTRIBUTION") or os.environ.get("KAFKA_HOME", "/nonexistent"))
 CLUSTER = "MkU3OEVBNTcwNTJENDM2Qg"

@@ -1,38 +1,20 @@
-#!/usr/bin/env python3
-"""Tests agents beside simulated controllers of Kafka: wrong servers, logins, and changes without an answer.
-
-  test_kraft.py MUSTER       MUSTER is the built program
-"""
+"""Tests agents beside simulated controllers of Kafka: wrong servers, logins, and changes without an answer."""
 import contextlib
-import pathlib
 import re
 import socket
 import ssl
 import subprocess
-import sys
 import unittest
 
-import test_etcd
-from patience import closed_port, wait_for
-from strange_kafka import ADD, CLUSTER, StrangeKafka
+import pytest
+from fixtures.patience import closed_port, wait_for
+from kafka_controllers.strange_kafka import ADD, CLUSTER, StrangeKafka
+from kafka_controllers.harness import DISKS, KraftMuster
 
-DISKS = {1: "4pWtx8myRmyHflX8f4EAjQ", 2: "VjkpcODkTdyrKkEcFteF8g", 3: "E5VPdEPgR-qco-vW2iyMPw"}
+pytestmark = pytest.mark.step("kafka-controllers", "program")
+
 POLICY = ["--heartbeat-interval", "500ms", "--lease", "10m", "--removal-delay", "1h", "--observation-interval", "500ms", "--observation-age-max", "10m",
           "--stabilization", "500ms", "--voters-min", "1", "--change-limit", "10m", "--backoff-min", "100ms"]
-
-
-class Muster(test_etcd.Muster):
-    def beside(self, cluster, controller, address, properties="", disk=None, cluster_id=CLUSTER):
-        """Starts the agent of a controller, and returns what it writes."""
-        name = f"{cluster}-{controller}"
-        data, config = self.folder / name, self.folder / f"{name}.properties"
-        data.mkdir()
-        config.write_bytes(properties if isinstance(properties, bytes) else properties.encode())
-        (data / "meta.properties").write_text(
-            f"#\n#Tue Dec 22 18:09:49 UTC 2026\nnode.id={controller}\ndirectory.id={disk or DISKS[controller]}\nversion=1\ncluster.id={cluster_id}\n")
-        self.start(name, [test_etcd.MUSTER, "agent", "--cluster", cluster, "--data", data, "--kafka-controller", address, "--kafka-config", config,
-                          "--beat-every", "500ms", "--observe-every", "300ms"])
-        return self.folder / f"{name}.txt"
 
 
 def login(mechanism, password):
@@ -63,7 +45,7 @@ class RefusalTests(unittest.TestCase):
             ("no-tls", StrangeKafka(1, DISKS[1]), "security.protocol=SSL\n", "no TLS connection is possible (security.protocol)"),
         ]
         with contextlib.ExitStack() as stack:
-            muster = stack.enter_context(Muster())
+            muster = stack.enter_context(KraftMuster())
             said = {name: muster.beside(name, 1, stack.enter_context(kafka).address, properties) for name, kafka, properties, _ in cases}
             for name, kafka, _, sentence in cases:
                 with self.subTest(name):
@@ -71,7 +53,7 @@ class RefusalTests(unittest.TestCase):
                     self.assertEqual(kafka.changes, [])
 
     def test_a_stopped_controller_is_no_reason_to_join_and_a_combined_one_is_named(self):
-        with Muster() as muster, StrangeKafka(1, DISKS[1], "combined", "joins") as kafka:
+        with KraftMuster() as muster, StrangeKafka(1, DISKS[1], "combined", "joins") as kafka:
             combined = muster.beside("combined", 1, kafka.address)
             stopped = muster.beside("stopped", 1, f"127.0.0.1:{closed_port()}")
             wait_for("the stop is told", lambda: "no controller listens at" in stopped.read_text())
@@ -85,7 +67,7 @@ class RefusalTests(unittest.TestCase):
                      lambda: re.search(warning, muster.run(*removal, "--no-wait", check=False).stderr))
 
     def test_the_options_are_checked_before_anything_starts(self):
-        with Muster() as muster:
+        with KraftMuster() as muster:
             data = muster.folder / "empty"
             data.mkdir()
             agent = ["agent", "--cluster", "c", "--data", data]
@@ -108,7 +90,7 @@ class ClientFileTests(unittest.TestCase):
             "comments": b"# umlauts: \xe4\xf6\n! more\n\n" + text.encode(), "one-line": text.replace(" \\\n", "").encode(),
             "escaped": text.replace("\"it's\"", "\"it\\u0027s\"").replace("=org", "\\\n   = org").encode(),
         }
-        with Muster() as muster, StrangeKafka(1, DISKS[1], users={"muster,=": "it's"}) as kafka:
+        with KraftMuster() as muster, StrangeKafka(1, DISKS[1], users={"muster,=": "it's"}) as kafka:
             for name, content in files.items():
                 muster.beside(name, 1, kafka.address, content)
             for name in files:
@@ -118,7 +100,7 @@ class ClientFileTests(unittest.TestCase):
 
 class TLSTests(unittest.TestCase):
     def setUp(self):
-        self.muster = self.enterContext(Muster())
+        self.muster = self.enterContext(KraftMuster())
         self.folder = self.muster.folder
         self.certificate("server", "subjectAltName=IP:127.0.0.1")
         self.certificate("agent", "extendedKeyUsage=clientAuth")
@@ -181,7 +163,7 @@ class TLSTests(unittest.TestCase):
 class ChangeTests(unittest.TestCase):
     def test_a_controller_joins_with_each_login(self):
         for mechanism in ("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"):
-            with self.subTest(mechanism), Muster() as muster:
+            with self.subTest(mechanism), KraftMuster() as muster:
                 users = {"muster,=": "it's"}
                 with StrangeKafka(1, DISKS[1], users=users, mechanism=mechanism) as leader, \
                         StrangeKafka(2, DISKS[2], users=users, mechanism=mechanism, leader=leader) as other:
@@ -197,12 +179,12 @@ class ChangeTests(unittest.TestCase):
         self.is_observed_and_not_repeated("resigns")
 
     def test_a_controller_joins_a_quorum_that_does_not_name_its_version(self):
-        with Muster() as muster, StrangeKafka(1, DISKS[1], "3.9.0") as leader, StrangeKafka(2, DISKS[2], "3.9.0", leader=leader) as other:
+        with KraftMuster() as muster, StrangeKafka(1, DISKS[1], "3.9.0") as leader, StrangeKafka(2, DISKS[2], "3.9.0", leader=leader) as other:
             self.join(muster, leader, other)
             wait_for("controller-2 is added", lambda: len(leader.voters) == 2)
 
     def is_observed_and_not_repeated(self, fault):
-        with Muster() as muster, StrangeKafka(1, DISKS[1], fault) as leader, StrangeKafka(2, DISKS[2], leader=leader) as other:
+        with KraftMuster() as muster, StrangeKafka(1, DISKS[1], fault) as leader, StrangeKafka(2, DISKS[2], leader=leader) as other:
             self.join(muster, leader, other)
             wait_for("the change was sent", lambda: leader.changes)
             wait_for("its outcome is unknown", lambda: "commandInDoubt" in muster.run("log", "--cluster", "kafka").stdout)
@@ -212,7 +194,7 @@ class ChangeTests(unittest.TestCase):
             self.assertEqual(len(leader.changes), 1)
 
     def test_members_that_change_before_the_log_grows_are_reported_with_the_next_version(self):
-        with Muster() as muster, StrangeKafka(1, DISKS[1], "idle") as leader, StrangeKafka(2, DISKS[2], leader=leader) as other:
+        with KraftMuster() as muster, StrangeKafka(1, DISKS[1], "idle") as leader, StrangeKafka(2, DISKS[2], leader=leader) as other:
             def reports():
                 return re.findall(r"configuration(?:Observed|Disputed)", muster.run("log", "--cluster", "kafka").stdout)
 
@@ -225,7 +207,7 @@ class ChangeTests(unittest.TestCase):
             self.assertEqual(set(reports()), {"configurationObserved"})
 
     def test_each_listener_is_sent_with_its_own_address(self):
-        with Muster() as muster, StrangeKafka(1, DISKS[1]) as leader, StrangeKafka(2, DISKS[2], leader=leader) as other:
+        with KraftMuster() as muster, StrangeKafka(1, DISKS[1]) as leader, StrangeKafka(2, DISKS[2], leader=leader) as other:
             for each in (leader, other):
                 first = self.enterContext(socket.create_server(("127.0.0.1", 0), backlog=1000)).getsockname()[1]
                 # The agents use the second one. The first one listens on all interfaces.
@@ -240,7 +222,7 @@ class ChangeTests(unittest.TestCase):
             done = muster.run("remove", "controller-1", "--cluster", "kafka", "--dry-run", "-o", "json", check=False)
             return done.returncode, done.stdout
 
-        with Muster() as muster, StrangeKafka(1, DISKS[1]) as leader, StrangeKafka(2, DISKS[2], leader=leader) as second, \
+        with KraftMuster() as muster, StrangeKafka(1, DISKS[1]) as leader, StrangeKafka(2, DISKS[2], leader=leader) as second, \
                 StrangeKafka(3, DISKS[3], leader=leader) as third:
             for each in (second, third):
                 leader.carry_out(ADD, (each.id, each.disk))
@@ -265,8 +247,3 @@ class ChangeTests(unittest.TestCase):
         muster.beside("kafka", 2, other.address, properties)
         muster.wait("kafka", "node/controller-2=up")
         muster.run("add", "controller-2", "--cluster", "kafka", "--no-wait")
-
-
-if __name__ == "__main__":
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    unittest.main(verbosity=2)

@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Tests agents beside real controllers of Kafka: wrong addresses, lost disks, combined servers and stray quorums.
-
-  test_kraft_controllers.py MUSTER       MUSTER is the built program; KAFKA_HOME names an unpacked Apache Kafka
-"""
+"""Tests agents beside real controllers of Kafka: wrong addresses, lost disks, combined servers and stray quorums."""
 import json
 import pathlib
 import re
@@ -11,12 +7,16 @@ import shutil
 import sys
 import unittest
 
-import stoppable
-import test_etcd
-import test_kraft
-from kraft_cluster import LOG, Kraft
-from patience import PATIENCE, closed_port, wait_for
-from strange_kafka import StrangeKafka
+import pytest
+from fixtures.built import MUSTER
+from fixtures.muster import Muster
+from fixtures.patience import PATIENCE, closed_port, wait_for
+
+from kafka_controllers.harness import DISKS, KraftMuster
+from kafka_controllers.kraft_cluster import LOG, Kraft
+from kafka_controllers.strange_kafka import StrangeKafka
+
+pytestmark = [pytest.mark.step("kafka-real-controllers", "controllers"), pytest.mark.kafka]
 
 POLICY = ["--heartbeat-interval", "500ms", "--lease", "5s", "--removal-delay", "1h", "--observation-interval", "500ms", "--observation-age-max", "10s",
           "--stabilization", "500ms", "--trust-delay", "1s", "--voters-min", "1", "--backoff-min", "500ms", "--backoff-max", "2s", "--attempts-max", "200"]
@@ -25,7 +25,7 @@ POLICY = ["--heartbeat-interval", "500ms", "--lease", "5s", "--removal-delay", "
 class ControllerCase(unittest.TestCase):
     def setUp(self):
         self.kraft = self.enterContext(Kraft())
-        self.muster = self.enterContext(test_etcd.Muster())
+        self.muster = self.enterContext(Muster())
         self.muster.environment["MUSTER_CLUSTER"] = "kafka"
         self.agents = {}
 
@@ -41,7 +41,7 @@ class ControllerCase(unittest.TestCase):
 
     def start_agent(self, controller, *options):
         self.muster.start(controller.name, [
-            test_etcd.MUSTER, "agent", "--data", controller.data, "--kafka-controller", controller.admin if controller.has_two else controller.address,
+            MUSTER, "agent", "--data", controller.data, "--kafka-controller", controller.admin if controller.has_two else controller.address,
             "--beat-every", "500ms", "--observe-every", "500ms", *options])
         self.agents[controller] = self.muster.processes[-1]
 
@@ -360,7 +360,7 @@ class ClientFileTests(unittest.TestCase):
         }"""
 
     def test_logins_are_read_as_by_the_parser_of_kafka(self):
-        with Kraft() as kraft, test_kraft.Muster() as muster:
+        with Kraft() as kraft, KraftMuster() as muster:
             if "jdk.compiler" not in kraft.run(["java", "--list-modules"]):
                 self.skipTest("this Java has no compiler")
             files = [kraft.folder / f"{place}.properties" for place in range(len(self.SPELLINGS))]
@@ -369,12 +369,7 @@ class ClientFileTests(unittest.TestCase):
             (kraft.folder / "Parser.java").write_text(self.PARSER)
             read = [bytes.fromhex(each).decode() for each in re.findall(r"value (\w*)", kraft.run(kraft.java(kraft.folder / "Parser.java", *files)))]
             for path, spelling, name, password in zip(files, self.SPELLINGS, read[::2], read[1::2], strict=True):
-                with self.subTest(spelling), StrangeKafka(1, test_kraft.DISKS[1], users={name: password}) as kafka:
+                with self.subTest(spelling), StrangeKafka(1, DISKS[1], users={name: password}) as kafka:
                     said = muster.beside(f"c{path.stem}", 1, kafka.address, path.read_bytes())
                     wait_for("the agent logs in", lambda said=said, kafka=kafka: kafka.logins or "muster: " in said.read_text())
                     self.assertEqual(kafka.logins[:1], [(name, password)])
-
-
-if __name__ == "__main__":
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

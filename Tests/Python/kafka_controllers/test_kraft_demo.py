@@ -1,20 +1,19 @@
-#!/usr/bin/env python3
-"""Tests `muster demo kafka`, and agents beside the controllers of a Kafka 3.9 with a static quorum.
-
-  test_kraft_demo.py MUSTER       MUSTER is the built program; KAFKA_HOME names an unpacked Apache Kafka
-"""
+"""Tests `muster demo kafka`, and agents beside the controllers of a Kafka 3.9 with a static quorum."""
 import json
 import os
 import pathlib
 import signal
 import subprocess
-import sys
 import unittest
 
-import test_etcd
-import test_kraft
-from demo_case import DemoCase
-from patience import PATIENCE, wait_for
+import pytest
+from fixtures.demo_case import DemoCase
+from fixtures.patience import PATIENCE, STORY_LIMIT, wait_for
+from fixtures.built import MUSTER
+from kafka_controllers.harness import KraftMuster
+from kafka_controllers.strange_kafka import CLUSTER
+
+pytestmark = [pytest.mark.step("demo-kafka", "controllers"), pytest.mark.kafka]
 
 HOME = pathlib.Path(os.environ.get("KAFKA_HOME", "/nonexistent"))
 JOINING = ["startMember", "addMember", "promoteMember"]
@@ -25,10 +24,10 @@ class DemoTests(DemoCase):
 
     def setUp(self):
         super().setUp()
-        self.words = [test_etcd.MUSTER, "demo", "kafka", *self.place]
+        self.words = [MUSTER, "demo", "kafka", *self.place]
 
     def test_controllers_join_die_and_return_and_no_acknowledged_write_is_lost(self):
-        done = subprocess.run([*self.words, "-o", "json"], capture_output=True, text=True, timeout=2 * PATIENCE)
+        done = subprocess.run([*self.words, "-o", "json"], capture_output=True, text=True, timeout=STORY_LIMIT)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         wait_for("nothing is left", lambda: not self.left())
         told = json.loads(done.stdout)
@@ -62,11 +61,11 @@ class StaticQuorumTests(unittest.TestCase):
         properties = dict(line.split("=", 1) for line in pathlib.Path(folder, "1/meta.properties").read_text().splitlines() if "=" in line)
         disk, cluster = properties["directory.id"], properties["cluster.id"]
         try:
-            with test_kraft.Muster() as muster:
+            with KraftMuster() as muster:
                 cases = {"static": (1, port + 100, cluster, "the controllers are a static quorum, whose members cannot be changed; upgrade it with"),
                          "broker": (1, port, cluster, "this is the listener of a broker"),
                          "number": (2, port + 100, cluster, "this is the server 1 of Kafka, and the node's is 2"),
-                         "other": (1, port + 100, test_kraft.CLUSTER[::-1], f"it belongs to the Kafka cluster {cluster}, and the disk")}
+                         "other": (1, port + 100, CLUSTER[::-1], f"it belongs to the Kafka cluster {cluster}, and the disk")}
                 said = {name: muster.beside(name, number, f"127.0.0.1:{address}", disk=disk, cluster_id=known)
                         for name, (number, address, known, _) in cases.items()}
                 for name, (*_, sentence) in cases.items():
@@ -80,8 +79,3 @@ class StaticQuorumTests(unittest.TestCase):
                 self.assertNotIn("--data", later.read_text())
         finally:
             subprocess.run([HOME / "kafka-stop", folder, "--delete"], stdout=subprocess.DEVNULL)
-
-
-if __name__ == "__main__":
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    unittest.main()

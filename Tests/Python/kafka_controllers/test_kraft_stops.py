@@ -1,16 +1,12 @@
-#!/usr/bin/env python3
-"""Tests permits for real servers of Kafka that are controller and broker.
-
-  test_kraft_stops.py MUSTER       MUSTER is the built program; KAFKA_HOME names an unpacked Apache Kafka
-"""
-import pathlib
+"""Tests permits for real servers of Kafka that are controller and broker."""
 import signal
-import sys
 
-import stoppable
-import test_etcd
-import test_kraft_controllers
-from kraft_cluster import Broker
+import pytest
+
+from kafka_controllers import test_kraft_controllers
+from kafka_controllers.kraft_cluster import Broker
+
+pytestmark = [pytest.mark.step("kafka-real-stops", "controllers"), pytest.mark.kafka]
 
 
 class PermitTests(test_kraft_controllers.ControllerCase):
@@ -106,8 +102,3 @@ class PermitTests(test_kraft_controllers.ControllerCase):
         self.muster.wait("kafka", "group/controllers=healthy")
         self.assertIn("--kafka-broker", self.permit(combined, code=6))
         self.permit(controller)
-
-
-if __name__ == "__main__":
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

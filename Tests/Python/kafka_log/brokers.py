@@ -15,7 +15,7 @@ import confluent_kafka
 from confluent_kafka import KafkaException
 from confluent_kafka.admin import AdminClient
 
-from patience import PATIENCE
+from fixtures.patience import PATIENCE
 
 HOME = os.environ.get("KAFKA_HOME")
 LIMIT = PATIENCE

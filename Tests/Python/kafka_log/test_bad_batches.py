@@ -1,21 +1,18 @@
-#!/usr/bin/env python3
-"""Tests a record batch that was damaged on a broker's disk. Readers must report its position.
-
-  test_bad_batches.py MUSTER      KAFKA_HOME names a directory with kafka-start, kafka-stop, kafka-broker and kafka-wait
-"""
+"""Tests a record batch that was damaged on a broker's disk. Readers must report its position."""
 import json
 import os
-import pathlib
 import struct
 import subprocess
-import sys
 import unittest
 
+import pytest
 import confluent_kafka
 
-import stoppable
-from brokers import Brokers
-from patience import PATIENCE
+from kafka_log.brokers import Brokers
+from fixtures.patience import PATIENCE
+from fixtures.built import MUSTER
+
+pytestmark = [pytest.mark.step("kafka-bad-batches", "kafka"), pytest.mark.kafka]
 
 # Positions in a batch of the current format: the checksum, the bytes that it covers, and the records.
 CHECKSUM, COVERED, RECORDS = 17, 21, 61
@@ -91,10 +88,3 @@ class BadBatchTests(unittest.TestCase):
                 done = self.muster(log, "manager")
                 self.assertNotEqual(done.returncode, 0)
                 self.assertRegex(done.stderr, f"{log}\\.events, partition 0, offset 1")
-
-
-if __name__ == "__main__":
-    if len(sys.argv) != 2:
-        sys.exit(__doc__)
-    MUSTER = pathlib.Path(sys.argv.pop()).resolve()
-    stoppable.main()

@@ -1,7 +1,4 @@
-#!/usr/bin/env python3
 """Tests managers on three Kafka brokers that are killed, paused and restarted, while events are published.
-
-  test_brokers.py MUSTER      KAFKA_HOME names a directory with kafka-start, kafka-stop, kafka-broker and kafka-wait
 
 At the end, only the topics are used to check the rules of the journal. MUSTER_LONG=1 runs many more rounds.
 """
@@ -18,15 +15,15 @@ import tempfile
 import time
 import unittest
 
+import pytest
 from confluent_kafka.admin import ConfigResource, ResourceType
 
-import brokers
-import stoppable
-import test_managers
-from brokers import Brokers, Sender, Ticker
-from patience import PATIENCE
-from test_managers import Audit, Cluster, Kafka, JournalCase, World
-from test_sharing import SharingCase
+from kafka_log.brokers import Brokers, Sender, Ticker
+from fixtures.patience import PATIENCE
+from manager.test_managers import Audit, Cluster, Kafka, JournalCase, World
+from kafka_log.test_sharing import SharingCase
+
+pytestmark = [pytest.mark.step("kafka-brokers-killed", "kafka"), pytest.mark.kafka, pytest.mark.long]
 
 IS_LONG = os.environ.get("MUSTER_LONG") == "1"
 ROUNDS = 100 if IS_LONG else 12
@@ -127,8 +124,7 @@ class Fleet(Cluster):
 # This test is interrupted while it has a broker.
 INTERRUPTED = """
 import sys, time, unittest
-sys.path.insert(0, sys.argv.pop(1))
-from brokers import Brokers
+from kafka_log.brokers import Brokers
 
 class Interrupted(unittest.TestCase):
     def test_it(self):
@@ -143,7 +139,7 @@ unittest.main()
 
 class InterruptionTests(unittest.TestCase):
     def test_brokers_end_with_the_test_that_is_interrupted(self):
-        process = subprocess.Popen([sys.executable, "-c", INTERRUPTED, pathlib.Path(__file__).parent], stdout=subprocess.PIPE,
+        process = subprocess.Popen([sys.executable, "-c", INTERRUPTED], stdout=subprocess.PIPE,
                                    stderr=subprocess.DEVNULL, text=True)
         try:
             pid, folder = process.stdout.readline().split()
@@ -582,10 +578,3 @@ class FullDiskTests(JournalCase):
             self.assertEqual(world.stop(manager), 0)
             self.replayed(world)
             print(f"a full disk: {len(audit.inputs)} inputs, {audit.accepted} decisions, {audit.void} void records")
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2 or not brokers.HOME:
-        sys.exit(__doc__)
-    test_managers.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

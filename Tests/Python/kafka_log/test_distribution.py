@@ -1,22 +1,21 @@
 """Tests the scripts in Tests/Support/kafka with an official distribution of Kafka.
 
-    python Tests/Python/kafka_log/test_distribution.py FOLDER
-
 FOLDER contains the jars of Apache Kafka. The test creates bin/kafka-server-start.sh and bin/kafka-storage.sh for them,
 which start like the official ones.
 """
 import os
 import pathlib
 import subprocess
-import sys
 import tempfile
 import unittest
 
-import stoppable
-from patience import PATIENCE
+import pytest
+from fixtures.patience import PATIENCE
+
+pytestmark = [pytest.mark.step("kafka-packed", "kafka"), pytest.mark.kafka]
 
 TOOLS = pathlib.Path(__file__).parents[2] / "Support" / "kafka"
-JARS = ""
+JARS = pathlib.Path(os.environ.get("KAFKA_DISTRIBUTION") or os.environ.get("KAFKA_HOME", ""), "libs").resolve()
 PROGRAMS = {"kafka-server-start.sh": "kafka.Kafka", "kafka-storage.sh": "kafka.tools.StorageTool"}
 
 
@@ -51,10 +50,3 @@ class DistributionTests(unittest.TestCase):
         finally:
             self.tool("kafka-stop", folder, "--delete")
         self.assertFalse(pathlib.Path(folder).exists())
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    JARS = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

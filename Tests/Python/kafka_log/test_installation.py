@@ -1,7 +1,4 @@
-#!/usr/bin/env python3
 """Tests wrong settings between the program and the brokers. Each must be reported in one sentence.
-
-  test_installation.py MUSTER      KAFKA_HOME names a directory with kafka-start and kafka-stop
 
 The test starts a broker with three listeners: one without protection, one with TLS, and one with passwords and
 permissions.
@@ -13,20 +10,22 @@ import re
 import shutil
 import socket
 import subprocess
-import sys
 import tempfile
 import threading
 import unittest
 import unittest.mock
 
+import pytest
 import confluent_kafka
 from confluent_kafka import admin as kafka_admin
 
-import brokers
-import stoppable
-from patience import PATIENCE, closed_port, free_ports, wait_for
+from kafka_log import brokers
+from fixtures.patience import PATIENCE, closed_port, free_ports, wait_for
+from fixtures import built
 
-MUSTER = "muster"
+pytestmark = [pytest.mark.step("kafka-installations", "kafka"), pytest.mark.kafka]
+
+MUSTER = str(built.MUSTER)
 HOME = os.environ.get("KAFKA_HOME", "")
 # The C library of a machine that knows no host.
 NO_HOST = """
@@ -376,8 +375,3 @@ class LonelyBrokerTests(unittest.TestCase):
         said = "this manager could not join the consumer group m.muster yet; check that the brokers can"
         self.assertTrue(any(said in line for line in manager.stderr))
         self.assertIsNone(manager.poll())
-
-
-if __name__ == "__main__":
-    MUSTER = str(pathlib.Path(sys.argv.pop(1)).resolve())
-    stoppable.main()

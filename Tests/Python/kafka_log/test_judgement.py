@@ -1,15 +1,10 @@
-#!/usr/bin/env python3
-"""Tests on a real broker that managers and commands judge a log alike, and that each role can do its job.
-
-  test_judgement.py MUSTER [TEST]      KAFKA_HOME names a directory with kafka-start and kafka-stop
-"""
+"""Tests on a real broker that managers and commands judge a log alike, and that each role can do its job."""
 import contextlib
 import itertools
 import json
 import os
 import pathlib
 import subprocess
-import sys
 import tempfile
 import threading
 import time
@@ -18,21 +13,26 @@ import urllib.error
 import urllib.request
 
 import confluent_kafka
-import stoppable
+import pytest
 from confluent_kafka import admin as kafka_admin
-from patience import PATIENCE, free_ports, wait_for
-from served_log import event, identity, node_up
-from test_installation import PASSWORD, Broker
+from fixtures import built
+from fixtures.patience import PATIENCE, free_ports, wait_for
+from serving.served_log import event, identity, node_up
 
-MUSTER = "muster"
+from kafka_log.test_installation import PASSWORD, Broker
+
+pytestmark = [pytest.mark.step("kafka-judgement", "kafka"), pytest.mark.kafka]
+
+MUSTER = str(built.MUSTER)
 RIGHT = kafka_admin.AclOperation
 PREFIXES = (f"j{number}" for number in itertools.count())
-FOLDER = tempfile.TemporaryDirectory(prefix="muster-judgement-")
+FOLDER: tempfile.TemporaryDirectory
 BROKER: Broker
 
 
 def setUpModule() -> None:
-    global BROKER
+    global BROKER, FOLDER
+    FOLDER = tempfile.TemporaryDirectory(prefix="muster-judgement-")
     BROKER = Broker(pathlib.Path(FOLDER.name), {"group.initial.rebalance.delay.ms": "0", "auto.create.topics.enable": "true"})
     unittest.addModuleCleanup(FOLDER.cleanup)
     unittest.addModuleCleanup(BROKER.stop)
@@ -334,10 +334,3 @@ class RoleTests(LogCase):
         (hooks / "observe").chmod(0o755)
         self.start("agent", "--node", "n1", "--data", str(self.folder / "data"), "--hooks", str(hooks), user="bob")
         self.muster("wait", "--for", "node/n1=up", "--timeout", "5m")
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    MUSTER = str(pathlib.Path(sys.argv.pop(1)).resolve())
-    stoppable.main()

@@ -1,25 +1,19 @@
-#!/usr/bin/env python3
-"""Tests other clients on a real Kafka: which of their messages take effect.
-
-  test_kafka.py MUSTER      MUSTER_TEST_KAFKA names a Kafka (host:port)
-"""
+"""Tests other clients on a real Kafka: which of their messages take effect."""
 import json
 import os
-import pathlib
 import re
 import subprocess
-import sys
 import threading
 import time
 import unittest
 
+import pytest
 import confluent_kafka
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, ResourceType
 
-import stoppable
-import test_managers
-from patience import PATIENCE, wait_for
-from test_managers import Cluster, Kafka, World
+from fixtures.patience import PATIENCE, wait_for
+from manager.test_managers import Kafka, World
+from fixtures.built import MUSTER
 
 TIMEOUT = PATIENCE
 
@@ -79,6 +73,8 @@ class KafkaCase(unittest.TestCase):
             self.assertEqual(found.count(name), 1, f"{name} took effect more than once")
 
 
+@pytest.mark.step("kafka-clients", "kafka")
+@pytest.mark.kafka
 class ClientTests(KafkaCase):
     """Messages of other clients."""
 
@@ -207,7 +203,7 @@ class ClientTests(KafkaCase):
                     self.send(self.producer(), [each for each in headers if each[0] != "content-type"] + more, value)
                     self.wait_until_decided([event])
 
-    @unittest.skipUnless("MUSTER_TEST_LIBRDKAFKA" in os.environ, "MUSTER_TEST_LIBRDKAFKA names no version")
+    @unittest.skipUnless("MUSTER_TEST_LIBRDKAFKA" in os.environ, "this release of librdkafka is the installed one")
     def test_the_program_runs_with_that_librdkafka(self):
         self.assertIn(f"librdkafka {os.environ['MUSTER_TEST_LIBRDKAFKA']}", self.world.run("doctor", check=False).stdout)
 
@@ -220,6 +216,8 @@ class ClientTests(KafkaCase):
         self.wait_until_decided([event])
 
 
+@pytest.mark.step("kafka-topics", "kafka")
+@pytest.mark.kafka
 class TopicTests(KafkaCase):
     """Changed topics, and topics with other settings than those of Muster."""
 
@@ -346,7 +344,7 @@ class TopicTests(KafkaCase):
         for name in ("n5", "hooks"):
             (self.world.folder / name).mkdir(mode=0o700, exist_ok=True)
         agent = subprocess.Popen(
-            [test_managers.MUSTER, "agent", "--cluster", self.cluster.name, "--node", "n5", "--data", self.world.folder / "n5",
+            [MUSTER, "agent", "--cluster", self.cluster.name, "--node", "n5", "--data", self.world.folder / "n5",
              "--hooks", self.world.folder / "hooks"], stderr=subprocess.PIPE, text=True, env=self.world.environment)
         self.addCleanup(agent.communicate)
         self.addCleanup(agent.kill)
@@ -420,10 +418,3 @@ class TopicTests(KafkaCase):
                 break
             self.assertLess(time.monotonic(), limit, f"{view}\n{table}")
             time.sleep(0.2)
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2 or not test_managers.KAFKA:
-        sys.exit(__doc__)
-    test_managers.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Tests brokers with the limits of managed Kafka services, and accounts without administrator rights.
-
-  test_kafka_services.py MUSTER      KAFKA_HOME names a directory with kafka-start and kafka-stop
-"""
+"""Tests brokers with the limits of managed Kafka services, and accounts without administrator rights."""
 import base64
 import contextlib
 import http.server
@@ -13,24 +9,25 @@ import shutil
 import signal
 import socket
 import subprocess
-import sys
 import tempfile
 import threading
 import time
 import unittest
 import zipfile
 
+import pytest
 import confluent_kafka
 from confluent_kafka import admin as kafka_admin
 
-import brokers
-import stoppable
-import test_installation
-from on_new_librdkafka import with_new_librdkafka
-from patience import PATIENCE, free_ports, wait_for
-from test_installation import HOME, PASSWORD, TOPICS, Broker
+from kafka_log import brokers
+from fixtures.patience import PATIENCE, free_ports, wait_for
+from kafka_log.test_installation import HOME, PASSWORD, TOPICS, Broker
+from fixtures import built
+from releases.versions import FETCHED
 
-MUSTER = "muster"
+pytestmark = [pytest.mark.step("kafka-services", "kafka"), pytest.mark.kafka]
+
+MUSTER = str(built.MUSTER)
 # Refuses what several services refuse. Only the answers for names that begin with "vague" name no setting.
 POLICY = """
 import java.util.Map;
@@ -184,9 +181,8 @@ class ServiceTests(unittest.TestCase):
         threading.Thread(target=issuer.serve_forever, daemon=True).start()
         self.addCleanup(issuer.server_close)
         self.addCleanup(issuer.shutdown)
-        library = self.folder / "library"
-        library.mkdir()
-        done = self.muster("topics", "create", "--partitions", "1", prefix="token", environment=with_new_librdkafka(library),
+        library = self.enterContext(FETCHED["kafka-new-client"].environment())
+        done = self.muster("topics", "create", "--partitions", "1", prefix="token", environment=library,
                            at=self.oauth, SECURITY_PROTOCOL="sasl_plaintext", SASL_MECHANISM="OAUTHBEARER",
                            SASL_OAUTHBEARER_METHOD="oidc", SASL_OAUTHBEARER_CLIENT_ID="alice",
                            SASL_OAUTHBEARER_CLIENT_SECRET="secret",
@@ -261,8 +257,3 @@ class SeparateControllerTests(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stderr)
         found = admin.list_topics(timeout=PATIENCE).topics
         self.assertEqual({len(found[f"m.{topic}"].partitions[0].replicas) for topic in TOPICS}, {2})
-
-
-if __name__ == "__main__":
-    MUSTER = test_installation.MUSTER = str(pathlib.Path(sys.argv.pop(1)).resolve())
-    stoppable.main()

@@ -1,21 +1,19 @@
-#!/usr/bin/env python3
-"""Follows the runbook of docs/guides/recovery.md, with a real etcd and a writing client.
-
-  test_moving.py MUSTER      MUSTER_TEST_KAFKA names a Kafka (host:port); KAFKA_HOME starts another one
-"""
+"""Follows the runbook of docs/guides/recovery.md, with a real etcd and a writing client."""
 import os
 import pathlib
 import subprocess
-import sys
 import unittest
 
-import stoppable
-import test_etcd
-from brokers import Brokers
+import pytest
 from confluent_kafka.admin import AdminClient, NewPartitions
-from etcd_story import Story
-from patience import PATIENCE, wait_for
-from transcript import Page
+from etcd.etcd_story import Story
+from fixtures.built import MUSTER
+from fixtures.patience import PATIENCE, wait_for
+from guides.transcript import Page
+
+from kafka_log.brokers import Brokers
+
+pytestmark = [pytest.mark.step("kafka-moving", "kafka"), pytest.mark.kafka]
 
 GUIDE = pathlib.Path(__file__).resolve().parents[3] / "docs/guides/recovery.md"
 
@@ -25,7 +23,7 @@ class MovingTests(unittest.TestCase):
         """Runs one step of the runbook."""
         text = "\n".join(each.command for each in Page(GUIDE).steps(step))
         (story.muster.folder / folder).mkdir(exist_ok=True)
-        environment = {**story.muster.environment, **variables, "PATH": f"{test_etcd.MUSTER.parent}:{os.environ['PATH']}"}
+        environment = {**story.muster.environment, **variables, "PATH": f"{MUSTER.parent}:{os.environ['PATH']}"}
         done = subprocess.run(["sh", "-eu", "-c", text], cwd=story.muster.folder / folder, env=environment, capture_output=True, text=True,
                               timeout=PATIENCE, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
@@ -101,8 +99,3 @@ class MovingTests(unittest.TestCase):
             muster.wait("kv", *(f"node/{name}=member" for name in members), "node/e1=removed", "group/etcd=healthy")
             self.assertEqual((story.members(), story.actions()), (members, []))
             muster.run("verify", "--strict")
-
-
-if __name__ == "__main__":
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

@@ -1,24 +1,20 @@
-#!/usr/bin/env python3
-"""Tests a log on Kafka beside clients with default settings, and beside tools that change its topics.
-
-  test_neighbours.py MUSTER      MUSTER_TEST_KAFKA names a Kafka (host:port); KAFKA_HOME its jars, for the client in Java
-"""
+"""Tests a log on Kafka beside clients with default settings, and beside tools that change its topics."""
 import json
 import os
-import pathlib
 import subprocess
-import sys
 import uuid
 from collections.abc import Callable
 
 import confluent_kafka
 import kafka
-import stoppable
-import test_kafka
-import test_managers
-from brokers import Ticker
+import pytest
 from confluent_kafka.admin import NewPartitions, NewTopic
-from patience import PATIENCE, wait_for
+from fixtures.patience import PATIENCE, wait_for
+
+from kafka_log import test_kafka
+from kafka_log.brokers import Ticker
+
+pytestmark = [pytest.mark.step("kafka-neighbours", "kafka"), pytest.mark.kafka]
 
 TOPICS = ("events", "heartbeats", "requests", "journal", "commands", "members", "snapshots", "quarantine")
 
@@ -128,8 +124,3 @@ class NeighbourTests(test_kafka.KafkaCase):
         for done in self.admin.delete_records(ends).values():
             done.result(PATIENCE)
         self.assertEqual(self.world.run("verify", "--expect-from", str(heads), check=False).returncode, 9)
-
-
-if __name__ == "__main__":
-    test_managers.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

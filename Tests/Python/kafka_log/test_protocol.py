@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """A service that follows docs/guides/protocol.md alone can be managed, and `muster node` names its mistakes.
 
 Usage: test_protocol.py MUSTER [TEST]
@@ -13,10 +12,13 @@ import sys
 import unittest
 import uuid
 
-import status_answer
-import stoppable
-from patience import PATIENCE, wait_for
-from scratch import scratch_folder
+import pytest
+from fixtures import status_answer
+from fixtures.built import MUSTER
+from fixtures.patience import PATIENCE, wait_for
+from fixtures.scratch import scratch_folder
+
+pytestmark = [pytest.mark.step("kafka-protocol", "kafka"), pytest.mark.kafka]
 
 SERVICE = pathlib.Path(__file__).with_name("protocol_service.py")
 FOUNDERS = ["n1", "n2", "n3"]
@@ -32,7 +34,7 @@ def kill(process):
 class Cluster(unittest.TestCase):
     """Gives each test its own topics and a manager."""
 
-    program = None
+    program = str(MUSTER)
 
     def setUp(self):
         self.brokers, self.prefix = os.environ["MUSTER_TEST_KAFKA"], f"protocol-{uuid.uuid4().hex}"
@@ -259,8 +261,3 @@ class Mistakes(Cluster):
         self.wait_for_stop("n4")
         self.request("add", "n4", "--no-wait")
         self.assert_named("n4", "nodeUp", "a new `store`", "does not go on")
-
-
-if __name__ == "__main__":
-    Cluster.program = os.path.abspath(sys.argv.pop(1))
-    stoppable.main()

@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Runs the examples of docs/guides/publishing.md and the Kafka example of reacting.md, with a real Kafka and a manager.
-
-  test_publishing.py MUSTER      MUSTER_TEST_KAFKA names a Kafka (host:port); KAFKA_HOME its jars, for the one in Java
-"""
+"""Runs the examples of docs/guides/publishing.md and the Kafka example of reacting.md, with a real Kafka and a manager."""
 import json
 import os
 import pathlib
@@ -15,10 +11,12 @@ import time
 import unittest
 import uuid
 
-import stoppable
-import test_managers
-from patience import PATIENCE
-from test_managers import Kafka, World
+import pytest
+from fixtures.patience import PATIENCE
+from manager.test_managers import Kafka, World
+from fixtures.built import MUSTER
+
+pytestmark = [pytest.mark.step("kafka-publishing", "kafka"), pytest.mark.kafka]
 
 GUIDE = pathlib.Path(__file__).resolve().parents[3] / "docs/guides/publishing.md"
 REACTING = GUIDE.with_name("reacting.md")
@@ -113,7 +111,7 @@ class PublishingTests(unittest.TestCase):
 
     def test_swift(self):
         """The page refers to this example."""
-        self.check("swift-1", [test_managers.MUSTER.parent / "ClientService", self.world.log.url, "orders", "swift-1",
+        self.check("swift-1", [MUSTER.parent / "ClientService", self.world.log.url, "orders", "swift-1",
                                self.world.folder / "swift-1"], ends_itself=False)
 
     def test_reading_members(self):
@@ -151,8 +149,3 @@ class PublishingTests(unittest.TestCase):
             process.kill()
             process.wait()
         self.assertIsNone(self.node("lame-1"))
-
-
-if __name__ == "__main__":
-    test_managers.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Tests `muster serve` on a real Kafka whose only broker is killed and restarted.
-
-  test_serve_kafka.py MUSTER       KAFKA_HOME names a directory with kafka-start
-"""
+"""Tests `muster serve` on a real Kafka whose only broker is killed and restarted."""
 import contextlib
 import http.client
 import json
@@ -10,18 +6,20 @@ import os
 import pathlib
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 from typing import Any
 
-import stoppable
-from brokers import Brokers
-from console_figures import facts
-from patience import PATIENCE, wait_for
-from served import TOKEN, Server
+import pytest
+from kafka_log.brokers import Brokers
+from benchmarks.console_figures import facts
+from fixtures.patience import PATIENCE, wait_for
+from serving.served import TOKEN, Server
+from fixtures import built
 
-MUSTER = "muster"
+pytestmark = [pytest.mark.step("kafka-serving", "kafka"), pytest.mark.kafka]
+
+MUSTER = str(built.MUSTER)
 
 
 class KafkaServeTests(unittest.TestCase):
@@ -97,8 +95,3 @@ class KafkaServeTests(unittest.TestCase):
         while seen[-1] != second:
             seen.append(next(later)[1][0]["seq"])
         self.assertEqual(seen, [str(number) for number in range(int(first) + 1, int(second) + 1)])
-
-
-if __name__ == "__main__":
-    MUSTER = sys.argv.pop(1)
-    stoppable.main()

@@ -1,25 +1,20 @@
-#!/usr/bin/env python3
-"""Tests managers that share the partitions of a real Kafka. They join, leave, die and pause, with an input every 20 ms.
-
-  test_sharing.py MUSTER      MUSTER_TEST_KAFKA names a single Kafka broker on this machine (host:port)
-"""
+"""Tests managers that share the partitions of a real Kafka. They join, leave, die and pause, with an input every 20 ms."""
 import json
-import pathlib
 import signal
-import sys
 import time
-import unittest
 from collections import Counter
 
+import pytest
 from confluent_kafka import Consumer, KafkaError, KafkaException, OFFSET_END, TopicPartition
 from confluent_kafka.admin import AdminClient
 
-import stoppable
-import test_managers
-from broker_relay import BrokerRelay
-from brokers import LIMIT, Sender, Ticker
-from patience import wait_for
-from test_managers import Cluster, Kafka, JournalCase, World
+from kafka_log.broker_relay import BrokerRelay
+from kafka_log.brokers import LIMIT, Sender, Ticker
+from fixtures.patience import wait_for
+from manager.test_managers import Cluster, Kafka, JournalCase, World
+from fixtures.built import MUSTER
+
+pytestmark = [pytest.mark.step("kafka-sharing", "kafka"), pytest.mark.kafka]
 
 
 class Flow(Ticker):
@@ -142,7 +137,7 @@ class SharingTests(SharingCase):
         with World(0, Kafka) as world, BrokerRelay(world.log.servers) as relay:
             # The relay has to read the records.
             zombie = world.start(["env", f"MUSTER_LOG=kafka://{relay.servers}/{world.log.prefix}", "MUSTER_KAFKA_COMPRESSION_TYPE=none",
-                                  test_managers.MUSTER, "manager", "--checkpoint-interval", "1s"])
+                                  MUSTER, "manager", "--checkpoint-interval", "1s"])
             successor = world.start()
             world.wait_for_journal()
             with Flow(world) as flow:
@@ -187,10 +182,3 @@ class SharingTests(SharingCase):
             self.replayed(world)
             print(f"five managers, of which two died: {len(audit.inputs)} inputs, {audit.accepted} decisions, "
                   f"{audit.void} void records")
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2 or not test_managers.KAFKA:
-        sys.exit(__doc__)
-    test_managers.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

@@ -1,24 +1,22 @@
-#!/usr/bin/env python3
-"""Tests a manager with clusters whose nodes are in many groups: nodes join, die, leave and are removed.
-
-  test_large_clusters.py MUSTER [TEST]      MUSTER is the built program
-"""
+"""Tests a manager with clusters whose nodes are in many groups: nodes join, die, leave and are removed."""
 import contextlib
 import json
 import os
 import pathlib
 import subprocess
-import sys
 import tempfile
 import time
 import unittest
 
-import large_fleet
-import stoppable
-from browser import Browser
-from served import WAIT, World
+import pytest
+from fixtures import large_fleet
+from serving.browser import Browser
+from serving.served import WAIT, World
+from fixtures import images
 
-MUSTER = "muster"
+pytestmark = [pytest.mark.step("large-clusters", "package"), pytest.mark.image, pytest.mark.unbuilt]
+
+MUSTER = str(images.PROGRAM)
 POLICY = ["--join-policy", "listed", "--heartbeat-interval", "1s", "--lease", "3s", "--trust-delay", "1s", "--removal-delay", "10s",
           "--stabilization", "1s", "--observation-interval", "1s", "--voters-max", "99", "--voters-min", "2"]
 # The time limit for each change in seconds, sufficient for a slow machine.
@@ -130,8 +128,3 @@ class LargeClusterTests(unittest.TestCase):
 
     def test_all_nodes_in_all_groups(self):
         self.live(15, 100, 15, joined=100)
-
-
-if __name__ == "__main__":
-    MUSTER = sys.argv.pop(1)
-    stoppable.main()

@@ -1,7 +1,4 @@
-#!/usr/bin/env python3
 """Tests managers as processes: killed at any moment, or two at the same time, while events are published.
-
-  test_managers.py MUSTER EMBEDDED    the built program, and the example with a manager in another program
 
 At the end, this file checks the rules of the journal with the rows of the SQLite file or the records of Kafka, without
 using Muster. MUSTER_TEST_KAFKA names a Kafka (host:port) for some tests. MUSTER_LONG=1 runs ten times as many rounds.
@@ -23,10 +20,13 @@ import threading
 import time
 import unittest
 
-import stoppable
-from patience import PATIENCE, wait_for
+import pytest
+from fixtures.patience import PATIENCE, wait_for
+from fixtures.built import MUSTER
 
-MUSTER = EMBEDDED = "muster"
+pytestmark = [pytest.mark.step("managers-killed", "program"), pytest.mark.long]
+
+EMBEDDED = MUSTER.with_name("EmbeddedManager")
 KAFKA = os.environ.get("MUSTER_TEST_KAFKA")
 ROUNDS = 1000 if os.environ.get("MUSTER_LONG") == "1" else 100
 # The session timeout of managers on Kafka in milliseconds.
@@ -391,7 +391,7 @@ class ManagerTests(JournalCase):
     def test_managers_and_writers_are_killed_at_any_moment(self):
         self.kill_at_any_moment(SQLite, ROUNDS)
 
-    @unittest.skipUnless(KAFKA, "MUSTER_TEST_KAFKA names no Kafka")
+    @pytest.mark.kafka
     def test_the_same_on_kafka(self):
         self.kill_at_any_moment(Kafka, ROUNDS // 4)
 
@@ -426,7 +426,7 @@ class ManagerTests(JournalCase):
     def test_two_managers_decide_a_thousand_inputs_once(self):
         self.decide_twice(SQLite)
 
-    @unittest.skipUnless(KAFKA, "MUSTER_TEST_KAFKA names no Kafka")
+    @pytest.mark.kafka
     def test_two_managers_on_kafka_decide_a_thousand_inputs_once(self):
         self.decide_twice(Kafka)
 
@@ -478,11 +478,3 @@ class ManagerTests(JournalCase):
             # The library does not handle signals, because that is the task of the program around it. This one does not
             # handle them.
             self.assertEqual(world.stop(embedded), -signal.SIGTERM)
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 3:
-        sys.exit(__doc__)
-    EMBEDDED = pathlib.Path(sys.argv.pop(2)).resolve()
-    MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    stoppable.main()

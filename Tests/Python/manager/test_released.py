@@ -1,40 +1,38 @@
-#!/usr/bin/env python3
-"""Tests rolling upgrades: this program and a released one use the same log.
-
-  test_released.py MUSTER NUMBER      the release with this number is built, unless MUSTER_RELEASED names a program
-"""
+"""Tests rolling upgrades: this program and a released one use the same log."""
 import json
 import os
 import pathlib
 import subprocess
-import sys
-import unittest
 
-import released
-import stoppable
-import test_agent_input
-import test_etcd
-import test_managers
-from patience import PATIENCE, wait_for
+import pytest
+from fixtures import released
+from manager import test_managers
+from fixtures.patience import PATIENCE, wait_for
+from agent.harness import FileMuster
+from fixtures.built import MUSTER
 
-NEW = "muster"
-OLD = "muster"
-NUMBER = 0
+NEW = MUSTER
 
 
 def in_both_orders(test):
     """Runs a test twice: with the released program first, and with it second."""
     def run(self):
-        for order in ((OLD, NEW), (NEW, OLD)):
-            with self.subTest(order=order):
+        for order in ((self.old, NEW), (NEW, self.old)):
+            with self.subTest(order=str(order)):
                 test(self, *order)
     return run
 
 
-class ReleasedTests(test_managers.JournalCase):
+class Upgrade:
+    """The release with this number is built, unless MUSTER_RELEASED names a program."""
+    number = 0
+
+    def setUp(self):
+        self.old = pathlib.Path(os.environ.get("MUSTER_RELEASED") or released.program(self.number)).resolve()
+
     def test_a_manager_takes_over_from_a_released_one(self):
         with test_managers.World(4) as world:
-            one = world.start([OLD, "manager", "--checkpoint-interval", "1s"])
+            one = world.start([self.old, "manager", "--checkpoint-interval", "1s"])
             world.wait_for_journal()
             world.found()
             self.say(world, 5)
@@ -54,7 +52,7 @@ class ReleasedTests(test_managers.JournalCase):
     def test_both_versions_decide_each_input_once_when_each_thinks_that_it_is_alone(self):
         with test_managers.World(4) as world:
             # The released manager begins, because it stops a cluster at the first seats of the other one.
-            managers = [world.start([OLD, "manager", "--manager-group", "old", "--checkpoint-interval", "1s"])]
+            managers = [world.start([self.old, "manager", "--manager-group", "old", "--checkpoint-interval", "1s"])]
             world.wait_for_journal()
             world.found()
             self.check(world, len(world.clusters))
@@ -74,15 +72,13 @@ class ReleasedTests(test_managers.JournalCase):
 
     @in_both_orders
     def test_agents_of_one_version_carry_out_what_managers_of_the_other_decide(self, manager, agents):
-        test_etcd.MUSTER = manager
-        self.addCleanup(setattr, test_etcd, "MUSTER", NEW)
-        with test_agent_input.Muster() as muster:
-            test_etcd.MUSTER = agents
+        with FileMuster(manager) as muster:
+            muster.program = agents
             group = muster.group("n1", "n2", "n3")
             muster.settled("n1", "n2", "n3")
             muster.agents["n4"] = muster.beside_file("n4")
             # Commands read the journal, so they have the version of the manager.
-            test_etcd.MUSTER = manager
+            muster.program = manager
             muster.wait("kv", "node/n4=up")
             muster.run("add", "n4", "--cluster", "kv", "--timeout", "5m")
             self.assertEqual(group.members.get("n4"), "voter")
@@ -96,22 +92,22 @@ class ReleasedTests(test_managers.JournalCase):
             self.assertEqual(muster.ask("node", "n4", "--cluster", "kv")["start"], "2")
 
     def test_a_released_manager_stops_at_seats_and_leaves_the_journal_intact(self):
-        if NUMBER > 2:
+        if self.number > 2:
             self.skipTest("this release knows seats")
-        with test_agent_input.Muster() as muster:
+        with FileMuster() as muster:
             muster.group("n1", "n2", "n3")
             muster.settled("n1", "n2", "n3")
             muster.agents["n4"] = muster.beside_file("n4")
             muster.wait("kv", "node/n4=up")
             muster.run("add", "n4", "--cluster", "kv", "--timeout", "5m")
             before = muster.ask("verify")["accepted"]
-            muster.start("old", [OLD, "manager", "--manager-group", "old", "--log-level", "info"])
+            muster.start("old", [self.old, "manager", "--manager-group", "old", "--log-level", "info"])
             # The first release takes an unknown event for damage. Only its commands say so.
-            is_first = b" 0.2.0" in subprocess.check_output([OLD, "version"])
+            is_first = b" 0.2.0" in subprocess.check_output([self.old, "version"])
             sentence = "works on partition" if is_first else "upgrade this program"
             wait_for("it has read the journal", lambda: sentence in (muster.folder / "old.txt").read_text())
             if is_first:
-                done = subprocess.run([OLD, "nodes", "--cluster", "kv"], capture_output=True, text=True, timeout=PATIENCE, env=muster.environment)
+                done = subprocess.run([self.old, "nodes", "--cluster", "kv"], capture_output=True, text=True, timeout=PATIENCE, env=muster.environment)
                 self.assertRegex(done.stderr, "is damaged: .*seatsWanted")
             audit = muster.ask("verify")
             self.assertEqual((audit["findings"], audit["void"]), ([], 0))
@@ -135,11 +131,8 @@ class ReleasedTests(test_managers.JournalCase):
         self.assertEqual([each for each in findings if each["kind"] != "decidedOtherwise" or each["version"] == version], [])
 
 
-if __name__ == "__main__":
-    if len(sys.argv) < 3:
-        sys.exit(__doc__)
-    NEW = pathlib.Path(sys.argv.pop(1)).resolve()
-    NUMBER = int(sys.argv.pop(1))
-    OLD = pathlib.Path(os.environ.get("MUSTER_RELEASED") or released.program(NUMBER)).resolve()
-    test_managers.MUSTER = test_etcd.MUSTER = NEW
-    stoppable.main()
+# pytest gives no parameters to a class of unittest, so each release gets a class.
+for number in released.RELEASES:
+    name = f"Release{number}Tests"
+    marks = [pytest.mark.step(f"rolling-upgrade-{number}", "upgrades"), pytest.mark.timeout(3600)]
+    globals()[name] = type(name, (Upgrade, test_managers.JournalCase), {"number": number, "pytestmark": marks})

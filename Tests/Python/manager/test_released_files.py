@@ -1,19 +1,17 @@
-#!/usr/bin/env python3
-"""Tests that the backups and the access folders of released versions still work.
-
-  test_released_files.py MUSTER      MUSTER is the built program
-"""
+"""Tests that the backups and the access folders of released versions still work."""
 import gzip
 import json
 import pathlib
 import shutil
-import sys
 import unittest
 
-import stoppable
-from served_log import ROOT, WAIT, ServedLog, node_up
+import pytest
+from fixtures import built
+from serving.served_log import ROOT, WAIT, ServedLog, node_up
 
-MUSTER = "muster"
+pytestmark = pytest.mark.step("released-files", "ci")
+
+MUSTER = str(built.MUSTER)
 RELEASED = ROOT / "Tests/Released"
 NOT_ALLOWED = 7
 
@@ -66,10 +64,3 @@ class AccessTests(FrozenCase):
                 log.muster("publish", "node-reported-up", "--cluster", "orders", "--node", "n1", "--observer", "probe", by=by["observer"])
                 log.muster("pause", "--cluster", "orders", *WAIT, by=by["reader"], code=NOT_ALLOWED)
                 log.muster("nodes", "--cluster", "orders", by=by["revoked"], code=NOT_ALLOWED)
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    MUSTER = str(pathlib.Path(sys.argv.pop(1)).resolve())
-    stoppable.main()

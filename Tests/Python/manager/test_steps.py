@@ -1,7 +1,4 @@
-#!/usr/bin/env python3
 """Tests each kind of change with real processes: the manager is killed during each step, and another one continues.
-
-  test_steps.py MUSTER    MUSTER is the built program
 
 The simulated fleet delays the awaited command until the manager is dead, and then carries it out. So no manager receives
 the result at once, and the next one has to continue with the log alone. Each run must have the same result as the
@@ -14,16 +11,17 @@ import os
 import pathlib
 import shutil
 import subprocess
-import sys
 import tempfile
 import typing
 import unittest
 
-import fleet
-import stoppable
-from patience import PATIENCE, wait_for
+import pytest
+from fixtures import fleet
+from fixtures.patience import PATIENCE, wait_for
+from fixtures.built import MUSTER
 
-MUSTER = "muster"
+pytestmark = pytest.mark.step("managers-killed-in-steps", "program")
+
 POLICY = {"--join-policy": "open", "--heartbeat-interval": "300ms", "--lease": "60s", "--trust-delay": "100ms", "--removal-delay": "5m",
           "--stabilization": "400ms", "--observation-interval": "100ms", "--observation-age-max": "60s", "--backoff-min": "100ms",
           "--learners-max": "2"}
@@ -244,10 +242,3 @@ class StepTests(unittest.TestCase):
             # The list of steps is complete: the undisturbed run makes exactly these changes.
             actions = [action for _, action in steps if action]
             self.assertEqual([action for action, _ in whole["changes"]], actions, name)
-
-
-if __name__ == "__main__":
-    if len(sys.argv) != 2:
-        sys.exit(__doc__)
-    MUSTER = pathlib.Path(sys.argv.pop()).resolve()
-    stoppable.main()

@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Generates valid and invalid documents from the schemas of the inputs, and runs a command that reads them.
 
-  generate.py [--each N] [--seed N] FILE COMMAND ...      MUSTER_GENERATED names the file
+  scripts/python -m project.generate [--each N] [--seed N] FILE COMMAND ...      MUSTER_GENERATED names the file
 
 Each line is an object with the message (without "muster." and ".v1"), whether it is valid, the document, and for an
 invalid one what was changed.
@@ -18,7 +17,7 @@ from hypothesis import HealthCheck, given, seed, settings, strategies
 from hypothesis.configuration import set_hypothesis_home_dir
 from hypothesis_jsonschema import from_schema
 
-import schemas
+from fixtures import schemas
 
 set_hypothesis_home_dir(schemas.ROOT / ".build" / "hypothesis")
 

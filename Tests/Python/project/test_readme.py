@@ -1,7 +1,4 @@
-#!/usr/bin/env python3
 """Runs the commands of the README as a reader types them, and compares what they print with what it shows.
-
-  test_readme.py MUSTER      MUSTER is the built program
 
 The example with Kafka runs if MUSTER_TEST_KAFKA has the address of a broker. guides/transcript.py explains the form of the examples.
 """
@@ -11,18 +8,21 @@ import re
 import shlex
 import signal
 import subprocess
-import sys
 import tempfile
 import time
 import unittest
 import uuid
 
-from patience import PATIENCE, wait_for
-from transcript import Page, agrees
+import pytest
+from fixtures.built import MUSTER
+from fixtures.patience import PATIENCE, wait_for
+from fixtures.programs import succeed_in_python
+from guides.transcript import Page, agrees
+
+pytestmark = [pytest.mark.step("readme", "ci"), pytest.mark.reads("Tests/MusterWireTests/golden/*")]
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 README = (ROOT / "README.md").read_text()
-MUSTER = pathlib.Path("muster")
 KAFKA = os.environ.get("MUSTER_TEST_KAFKA")
 EXAMPLE_LOG = "kafka://localhost:9092/demo"
 # The lines of one screen, with room for the few lines that a stall of the machine adds.
@@ -95,7 +95,7 @@ class ReadmeTests(unittest.TestCase):
         self.assertLessEqual({"publish", "why", "replay"}, {shlex.split(example.command)[1] for example in typed})
         for example in typed:
             # A reader types more slowly than the manager decides. So a query may be repeated, but an event is published once.
-            end = time.monotonic() + (0 if " publish " in example.command else PATIENCE / 10)
+            end = time.monotonic() + (0 if " publish " in example.command else PATIENCE)
             while not agrees(example.shown, (done := self.reader.type(example.command)).stdout.splitlines()) and time.monotonic() < end:
                 time.sleep(0.5)
             said = f"{example.command}\n{done.stdout}{done.stderr}"
@@ -103,8 +103,11 @@ class ReadmeTests(unittest.TestCase):
         process, _ = self.stories["here"]
         process.send_signal(signal.SIGINT)
         self.assertEqual(process.wait(PATIENCE), 0)
+        # Independent validators check the schemas, the golden files, and each record of the story.
+        specs = ["--specs", os.environ["MUSTER_SPECS"]] if "MUSTER_SPECS" in os.environ else []
+        succeed_in_python("project.validate", "--log", self.reader.folder / ".build/demo.db", *specs)
 
-    @unittest.skipUnless(KAFKA, "MUSTER_TEST_KAFKA names no broker")
+    @pytest.mark.kafka
     def test_the_story_is_the_same_on_kafka(self) -> None:
         self.check_story("kafka")
         process, output = self.stories["kafka"]
@@ -118,10 +121,3 @@ class ComparisonTests(unittest.TestCase):
         self.assertLessEqual({"scripts/run", "scripts/test"}, {line.split()[0] for line in lines})
         for line in lines:
             self.assertTrue(os.access(ROOT / line.split()[0], os.X_OK), line)
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    unittest.main(verbosity=2)

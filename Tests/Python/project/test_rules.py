@@ -1,18 +1,17 @@
-#!/usr/bin/env python3
-"""Checks rules for the sources that the compiler and the formatter do not check, and pages that name tests.
-
-  test_rules.py
-"""
+"""Checks rules for the sources that the compiler and the formatter do not check, and pages that name tests."""
 import functools
 import json
+import os
 import pathlib
 import re
 import subprocess
 import unittest
 
-import released
-import steps
-import versions
+import pytest
+from fixtures import released
+from releases import versions
+
+pytestmark = [pytest.mark.step("rules", "ci"), pytest.mark.unbuilt, pytest.mark.reads("*")]
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 TYPES = "struct|class|enum|actor|protocol|typealias"
@@ -206,17 +205,14 @@ class RulesTests(unittest.TestCase):
                 file = File(*sample)
                 self.assertTrue(applies(file) and list(findings(file)))
 
-    def test_every_test_program_belongs_to_a_step(self):
-        commands = " ".join(step.command for step in steps.steps())
-        programs = [path.name for path in (ROOT / "Tests/Python").rglob("test_*.py")]
-        self.assertGreater(len(programs), 30)
-        self.assertEqual([name for name in programs if name not in commands], [])
-
     def test_the_page_of_versions_comes_from_the_table_whose_steps_exist(self):
-        self.assertEqual((ROOT / "docs/VERSIONS.md").read_text(), versions.page(), "Tests/Python/runner/versions.py prints it")
-        self.assertLessEqual({release.step_name for release in versions.RELEASES}, {step.name for step in steps.steps()})
+        self.assertEqual((ROOT / "docs/VERSIONS.md").read_text(), versions.page(), "scripts/python -m releases.versions prints it")
+        listed = subprocess.check_output([ROOT / "scripts/python", "-m", "runner", "--list"], env={"PATH": os.environ["PATH"]}, text=True)
+        named = {name.partition(":")[0] for release in versions.RELEASES for name in (release.step, *release.patterns)}
+        self.assertLessEqual(named, set(listed.split()))
 
     @unittest.skipUnless("bookworm" in pathlib.Path("/etc/os-release").read_text(), "this is not Debian 12")
+    @pytest.mark.step("installed-versions", "program")
     def test_the_table_of_versions_has_the_installed_packages(self):
         for release in versions.RELEASES:
             if release.package:
@@ -308,7 +304,3 @@ class PagesTests(unittest.TestCase):
             samples = re.search(rf"extension {name}: EventPart {{\n    static let all: \[Self\] = \[(.*?)\]\n", wire, re.DOTALL)
             self.assertEqual(cases - set(re.findall(r"\.(\w+)", samples[1])), set(), name)
         self.assertGreater(kinds, 50)
-
-
-if __name__ == "__main__":
-    unittest.main(verbosity=2)

@@ -1,12 +1,12 @@
-#!/usr/bin/env python3
-"""Checks that the sentences that the program prints use plain words.
-
-  test_sentences.py
-"""
+"""Checks that the sentences that the program prints use plain words."""
 import re
 import unittest
 
-from test_rules import LITERAL, File, tree
+import pytest
+
+from project.test_rules import LITERAL, File, tree
+
+pytestmark = [pytest.mark.step("sentences", "ci"), pytest.mark.unbuilt]
 
 JARGON = re.compile(r"(?<![-`_/.\"\w])(store|boot|sagas?|seats?|floor|tombstoned|damped|standalone|appended|configuration \\)(?![-`/=\w])")
 INTERPOLATION = re.compile(r"(?<=\\)\((?:[^()]|\([^()]*\))*\)")
@@ -27,7 +27,3 @@ class SentenceTests(unittest.TestCase):
         self.assertEqual([f"{file.path}: {text}" for file in files for text in jargon(file)], [])
         for sentence in ("nothing was appended", r"the saga of \(node)", r"in configuration \(version)"):
             self.assertTrue(jargon(File("Sample.swift", f'let text = "{sentence}"')), sentence)
-
-
-if __name__ == "__main__":
-    unittest.main(verbosity=2)

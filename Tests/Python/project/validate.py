@@ -1,8 +1,7 @@
-#!/usr/bin/env python3
 """Checks schemas and records with independent validators.
 
-  validate.py                      schemas, golden files, asyncapi.yaml
-  validate.py --log FILE           also every record of a SQLite log, including the events in decisions. Events are also
+  scripts/python -m project.validate                      schemas, golden files, asyncapi.yaml
+  scripts/python -m project.validate --log FILE           also every record of a SQLite log, including the events in decisions. Events are also
                                    checked with the official schema of CloudEvents
   --specs FOLDER                   the directory with the official files asyncapi-3.0.0.schema.json and
                                    cloudevents.schema.json. Without it, some checks are skipped with a message
@@ -16,7 +15,7 @@ import sys
 import yaml
 from jsonschema import Draft7Validator, Draft202012Validator
 
-import schemas
+from fixtures import schemas
 
 GOLDEN = schemas.ROOT / "Tests" / "MusterWireTests" / "golden"
 problems = []

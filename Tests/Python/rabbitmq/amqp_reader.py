@@ -2,7 +2,7 @@
 import socket
 import struct
 
-from patience import PATIENCE
+from fixtures.patience import PATIENCE
 
 METHOD, HEADER, BODY = 1, 2, 3
 CONNECTION, CHANNEL, BASIC = 10, 20, 60

@@ -1,9 +1,8 @@
-#!/usr/bin/env python3
 """A real RabbitMQ cluster in its own directory, on free ports of the loopback interface.
 
 As a program it prints the cookie's file, and each broker's node name, distribution port, AMQP port, management URL and pid. SIGTERM or
 SIGINT stops the brokers:
-  rabbit_cluster.py [COUNT]
+  scripts/python -m rabbitmq.rabbit_cluster [COUNT]
 
 MUSTER_TEST_RABBITMQ names a directory with the programs of another release than the installed one, for all tests that use this file.
 """
@@ -22,8 +21,8 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
-from neighbours import Neighbours
-from patience import PATIENCE, free_ports, wait_for
+from fixtures.neighbours import Neighbours
+from fixtures.patience import PATIENCE, free_ports, wait_for
 
 # Debian's programs in /usr/sbin change the user and the log files. Those in this directory do not.
 PROGRAMS = pathlib.Path(os.environ.get("MUSTER_TEST_RABBITMQ", "/usr/lib/rabbitmq/bin"))

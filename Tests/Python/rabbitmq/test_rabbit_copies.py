@@ -1,21 +1,20 @@
-#!/usr/bin/env python3
-"""Tests with real brokers that no last copy of a queue goes without a person. RabbitMQ and its clients judge.
-
-  test_rabbit_copies.py MUSTER       MUSTER is the built program. MUSTER_TEST_RABBITMQ may name the programs of a release
-"""
+"""Tests with real brokers that no last copy of a queue goes without a person. RabbitMQ and its clients judge."""
 import pathlib
 import re
 import shlex
 import signal
-import sys
 import time
 import unittest
 
-import test_etcd
-from amqp_reader import read_stream
-from patience import PATIENCE
-from rabbit_cluster import RabbitCluster
-from test_rabbitmq import MODULE, POLICY, Muster, is_old, may_start, record, until
+import pytest
+from fixtures.patience import PATIENCE
+
+from rabbitmq.amqp_reader import read_stream
+from rabbitmq.harness import MODULE, POLICY, RabbitMuster, is_old, record, until
+from rabbitmq.rabbit_cluster import RabbitCluster
+from rabbitmq.test_rabbit_unit import may_start
+
+pytestmark = pytest.mark.step("rabbitmq-copies", "rabbitmq")
 
 REFUSED = 6
 # The arguments of queues that have their only copy on the broker at which they are declared.
@@ -66,7 +65,7 @@ COORDINATOR = "{rabbit_stream_coordinator, node()}"
 class CopyTests(unittest.TestCase):
     def setUp(self):
         self.cluster = self.enterContext(RabbitCluster(3))
-        self.muster = self.enterContext(Muster())
+        self.muster = self.enterContext(RabbitMuster())
         self.muster.environment["MUSTER_CLUSTER"] = "mq"
         self.first, _, self.victim = self.cluster.brokers
         # The broker to which clients connect.
@@ -350,7 +349,7 @@ class CopyTests(unittest.TestCase):
 
     def test_a_half_declared_quorum_queue_that_only_one_broker_knows_ends_by_the_advice(self):
         if not is_old(self.first):
-            self.skipTest("only the tables of Mnesia can differ")
+            self.skipTest("this release has no Mnesia, and only its tables can differ")
         self.victim.evaluate(HALF_DECLARE_QUORUM.format(name="half", size=3, started=1))
         for broker in self.cluster.brokers[:2]:
             broker.evaluate('[ets:delete(Table, {resource, <<"/">>, queue, <<"half">>}) || Table <- [rabbit_queue, rabbit_durable_queue]]')
@@ -637,7 +636,7 @@ class CopyTests(unittest.TestCase):
 
     def test_a_coordinator_whose_raft_subsystem_has_ended_needs_a_restart_and_no_removal(self):
         if not is_old(self.first):
-            self.skipTest("the metadata store may need that subsystem too")
+            self.skipTest("this release may need that subsystem for its metadata store too")
         self.declares_stream()
         self.victim.evaluate("supervisor:terminate_child(ra_systems_sup, coordination)")
         until("status names the cause", lambda: "Raft subsystem has ended" in self.status())
@@ -749,8 +748,3 @@ class CopyTests(unittest.TestCase):
         for name in ("orders", "legacy"):
             self.first.ask(f"queues/%2F/{name}", method="DELETE")
         until("the queues that are really deleted are gone", lambda: not self.muster.groups() and not self.is_protected("legacy"))
-
-
-if __name__ == "__main__":
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    unittest.main()

@@ -1,24 +1,20 @@
-#!/usr/bin/env python3
-"""Tests `muster demo rabbitmq`.
-
-  test_rabbit_demo.py MUSTER       MUSTER is the built program. MUSTER_TEST_RABBITMQ may name the programs of another RabbitMQ
-"""
+"""Tests `muster demo rabbitmq`."""
 import contextlib
 import json
 import os
-import pathlib
 import signal
 import subprocess
-import sys
 import time
-import unittest
 import urllib.request
 
-import rabbit_cluster
-from demo_case import DemoCase
-from patience import PATIENCE, wait_for
+import pytest
+from rabbitmq import rabbit_cluster
+from fixtures.demo_case import DemoCase
+from fixtures.patience import PATIENCE, STORY_LIMIT, wait_for
+from fixtures.built import MUSTER
 
-MUSTER = "muster"
+pytestmark = pytest.mark.step("demo-rabbitmq", "rabbitmq")
+
 # The first part alone, with few queues.
 SHORT = ["--part", "form", "--queues", "20"]
 
@@ -32,7 +28,7 @@ class DemoTests(DemoCase):
         self.environment = {**os.environ, "PATH": f"{rabbit_cluster.PROGRAMS}:{os.environ['PATH']}"}
 
     def test_brokers_join_die_and_return_and_no_confirmed_message_is_lost(self):
-        done = subprocess.run([*self.words, "--queues", "50", "-o", "json"], capture_output=True, text=True, timeout=3 * PATIENCE,
+        done = subprocess.run([*self.words, "--queues", "50", "-o", "json"], capture_output=True, text=True, timeout=STORY_LIMIT,
                               env=self.environment)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         wait_for("nothing is left", lambda: not self.left())
@@ -74,10 +70,3 @@ class DemoTests(DemoCase):
             said = demo.communicate(timeout=PATIENCE)[1]
         self.assertEqual(demo.returncode, 130, said)
         wait_for("nothing is left", lambda: not self.left())
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    unittest.main()

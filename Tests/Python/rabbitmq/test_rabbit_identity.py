@@ -1,23 +1,20 @@
-#!/usr/bin/env python3
-"""Tests with real brokers of RabbitMQ that agents tell queues, disks, folders and authorities apart.
-
-  test_rabbit_identity.py MUSTER       MUSTER is the built program. MUSTER_RELEASED may name the program of release 0af09c1
-"""
+"""Tests with real brokers of RabbitMQ that agents tell queues, disks, folders and authorities apart."""
 import os
-import pathlib
 import re
 import secrets
 import shutil
 import subprocess
-import sys
 import unittest
 
-import released
-import test_etcd
-from patience import PATIENCE, wait_for
-from rabbit_cluster import RabbitCluster
-from test_rabbit_unit import may_start
-from test_rabbitmq import MODULE, POLICY, Muster, until
+import pytest
+from fixtures import released
+from fixtures.patience import PATIENCE, wait_for
+
+from rabbitmq.harness import MODULE, POLICY, RabbitMuster, until
+from rabbitmq.rabbit_cluster import RabbitCluster
+from rabbitmq.test_rabbit_unit import may_start
+
+pytestmark = pytest.mark.step("rabbitmq-identity", "rabbitmq")
 
 QUEUE = '{resource, <<"/">>, queue, <<"orders">>}'
 FIND = f"{{ok, Q}} = rabbit_amqqueue:lookup({QUEUE})"
@@ -89,7 +86,7 @@ def restores(muster, brokers, definitions):
 class QueueTests(unittest.TestCase):
     def test_a_backup_changes_nothing_and_a_queue_that_is_declared_again_is_kept_like_a_new_one(self):
         # One cluster serves both, because the start of a broker needs the most processor time.
-        with RabbitCluster(4) as cluster, Muster() as muster:
+        with RabbitCluster(4) as cluster, RabbitMuster() as muster:
             first, brokers = cluster.brokers[0], cluster.brokers
             # New brokers get the definitions of others, which the agents of an earlier release have marked.
             earlier = {"global_parameters": [{"name": f"muster-disk {each.name}", "value": secrets.token_hex(16)} for each in brokers]}
@@ -158,7 +155,7 @@ class QueueTests(unittest.TestCase):
 class BackupTests(unittest.TestCase):
     def test_agents_are_upgraded_one_after_another_while_disks_are_lost_and_a_backup_is_restored(self):
         old = os.environ.get("MUSTER_RELEASED") or released.program_of("0af09c1")
-        with RabbitCluster(3, space="") as cluster, Muster() as muster:
+        with RabbitCluster(3, space="") as cluster, RabbitMuster() as muster:
             first, second, last = brokers = cluster.brokers
             first.declare(["orders"])
             self.assertTrue(first.publish("orders", "kept"))
@@ -195,7 +192,7 @@ class BackupTests(unittest.TestCase):
 
 class FolderTests(unittest.TestCase):
     def test_only_the_files_of_the_broker_are_its_disk(self):
-        with RabbitCluster(0) as cluster, Muster() as muster:
+        with RabbitCluster(0) as cluster, RabbitMuster() as muster:
             first, named, custom = brokers = [cluster.new_broker() for _ in range(3)]
             # Each way in which RabbitMQ's configuration names a directory.
             custom.variables["RABBITMQ_MNESIA_DIR"] = str(custom.data / "queues")
@@ -253,7 +250,7 @@ class FolderTests(unittest.TestCase):
 
 class ConnectionTests(unittest.TestCase):
     def test_a_broker_that_only_speaks_ipv6_is_observed(self):
-        with RabbitCluster(0) as cluster, Muster() as muster:
+        with RabbitCluster(0) as cluster, RabbitMuster() as muster:
             broker = cluster.new_broker("six")
             names = cluster.folder / "inetrc"
             names.write_text('{host, {0,0,0,0,0,0,0,1}, ["six"]}.\n{lookup, [file]}.\n')
@@ -272,7 +269,7 @@ class ConnectionTests(unittest.TestCase):
             wait_for("its end is noticed", lambda: "does not run" in said.read_text())
 
     def test_an_agent_trusts_only_the_named_authority(self):
-        with RabbitCluster(0) as cluster, Muster() as muster:
+        with RabbitCluster(0) as cluster, RabbitMuster() as muster:
             # A long name.
             broker = cluster.new_broker("127.0.0.1")
             right, wrong = (self.options(cluster.folder, name) for name in ("right", "wrong"))
@@ -305,8 +302,3 @@ class ConnectionTests(unittest.TestCase):
         path.write_text(f'[{{server, [{{certfile, "{folder}/{name}.pem"}}, {{keyfile, "{folder}/{name}.key"}}, {{verify, verify_none}}]}},\n'
                         f' {{client, [{{cacertfile, "{folder}/{name}-authority.pem"}}]}}].\n')
         return path
-
-
-if __name__ == "__main__":
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    unittest.main()

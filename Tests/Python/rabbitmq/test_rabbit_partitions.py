@@ -1,21 +1,19 @@
-#!/usr/bin/env python3
-"""Tests with real brokers on Mnesia that neither a permit nor an advice loses a queue after a partition. RabbitMQ's clients judge.
-
-  test_rabbit_partitions.py MUSTER       MUSTER is the built program. MUSTER_TEST_RABBITMQ may name the programs of a release before 4.2
-"""
+"""Tests with real brokers on Mnesia that neither a permit nor an advice loses a queue after a partition. RabbitMQ's clients judge."""
 import pathlib
 import re
 import signal
 import subprocess
-import sys
 import unittest
 
-import test_etcd
-from amqp_reader import read_stream
-from patience import PATIENCE
-from rabbit_cluster import RabbitCluster, program
-from test_rabbit_unit import may_start
-from test_rabbitmq import POLICY, Muster, is_old, until
+import pytest
+from fixtures.patience import PATIENCE
+
+from rabbitmq.amqp_reader import read_stream
+from rabbitmq.harness import POLICY, RabbitMuster, is_old, until
+from rabbitmq.rabbit_cluster import RabbitCluster, program
+from rabbitmq.test_rabbit_unit import may_start
+
+pytestmark = pytest.mark.step("rabbitmq-partitions", "rabbitmq")
 
 REFUSED = 6
 # With this option, only the check of the agent can refuse.
@@ -30,7 +28,7 @@ HALF_JOIN = """begin {ok, File} = dets:open_file(other, [{file, "%s"}, {keypos, 
 class PartitionTests(unittest.TestCase):
     def setUp(self):
         self.cluster = self.enterContext(RabbitCluster(3))
-        self.muster = self.enterContext(Muster())
+        self.muster = self.enterContext(RabbitMuster())
         self.muster.environment["MUSTER_CLUSTER"] = "mq"
         self.first, self.second, self.victim = self.cluster.brokers
         self.first.declare(["orders"], size=None)
@@ -345,8 +343,3 @@ class PartitionTests(unittest.TestCase):
         self.muster.run("configure", "--automation", "act")
         self.muster.starts(spare)
         until("status is well", lambda: self.muster.run("status", check=False).returncode == 0)
-
-
-if __name__ == "__main__":
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    unittest.main()

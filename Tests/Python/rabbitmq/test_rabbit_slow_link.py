@@ -1,13 +1,8 @@
-#!/usr/bin/env python3
 """Replaces all three brokers and restarts their successors, on a link on which each copy needs minutes. A client judges.
-
-  test_rabbit_slow_link.py MUSTER    MUSTER is the built program. MUSTER_TEST_RABBITMQ names the programs of a release
 
 The test runs in a network namespace of its own, whose loopback interface it throttles.
 """
 import contextlib
-import os
-import pathlib
 import signal
 import subprocess
 import sys
@@ -15,19 +10,30 @@ import threading
 import time
 import unittest
 
-import test_etcd
-from amqp_reader import read_stream
-from patience import PATIENCE
-from rabbit_cluster import RabbitCluster
-from step import leave_out
-from test_rabbitmq import POLICY, Muster, record
+import pytest
+from fixtures.patience import PATIENCE
+from releases import fetching
+from runner import apart
 
-IN_NAMESPACE = "MUSTER_TEST_IN_NAMESPACE"
+from rabbitmq.amqp_reader import read_stream
+from rabbitmq.harness import POLICY, RabbitMuster, record
+from rabbitmq.rabbit_cluster import RabbitCluster
+
+pytestmark = [
+    pytest.mark.step("rabbitmq-slow-link", "rabbitmq-releases"),
+    pytest.mark.apart(namespaces=apart.NETWORK, environment=lambda: fetching.rabbitmq("4.2.5")),
+]
+
 QUEUES = ("orders", "events")
 # Each queue has 30 MB, so a new broker needs two minutes for both.
 RATE, COUNT, SIZE = "4mbit", 500, 60_000
 # The seconds that one replacement or restart may take.
 LIMIT = 900
+
+
+def setUpModule():
+    apart.require(apart.NETWORK)
+    subprocess.run(["ip", "link", "set", "lo", "up", "mtu", "1500"], check=True)
 
 
 def until(what, fact):
@@ -71,7 +77,7 @@ def slow_link():
 class SlowLinkTests(unittest.TestCase):
     def setUp(self):
         self.cluster = self.enterContext(RabbitCluster(3))
-        self.muster = self.enterContext(Muster())
+        self.muster = self.enterContext(RabbitMuster())
         self.muster.environment["MUSTER_CLUSTER"] = "mq"
         self.running = [*self.cluster.brokers]
         first = self.running[0]
@@ -139,17 +145,3 @@ class SlowLinkTests(unittest.TestCase):
         broker.process.wait(PATIENCE)
         broker.start()
         broker.until_started()
-
-
-def main():
-    if IN_NAMESPACE in os.environ:
-        subprocess.run(["ip", "link", "set", "lo", "up", "mtu", "1500"], check=True)
-        test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-        unittest.main()
-    if subprocess.run(["unshare", "-rn", "tc", "qdisc", "show"], capture_output=True, timeout=PATIENCE, check=False).returncode:
-        leave_out("this machine gives no network namespace with a slow link")
-    sys.exit(subprocess.call(["unshare", "-rn", sys.executable, *sys.argv], env={**os.environ, IN_NAMESPACE: "1"}))
-
-
-if __name__ == "__main__":
-    main()

@@ -1,23 +1,26 @@
-#!/usr/bin/env python3
 """Tests which planned stops of real brokers Muster allows. RabbitMQ's own check and its clients judge the answers.
-
-  test_rabbit_stops.py MUSTER        MUSTER is the built program. MUSTER_TEST_RABBITMQ names the programs of a release
                                      whose metadata store is Khepri
 
 All tests share four brokers, and each test leaves them healthy.
 """
 import contextlib
-import pathlib
 import re
 import signal
-import sys
 import time
 import unittest
 
-import test_etcd
-from patience import PATIENCE
-from rabbit_cluster import RabbitCluster, name_in_url
-from test_rabbitmq import POLICY, Muster, record, until
+import pytest
+from fixtures.built import MUSTER
+from fixtures.patience import PATIENCE
+from releases import fetching
+
+from rabbitmq.harness import POLICY, RabbitMuster, record, until
+from rabbitmq.rabbit_cluster import RabbitCluster, name_in_url
+
+pytestmark = [
+    pytest.mark.step("rabbitmq-stops", "rabbitmq-releases"),
+    pytest.mark.apart(environment=lambda: fetching.rabbitmq("4.2.5")),
+]
 
 # Declares about three quorum queues a second, for ten minutes at most, and deletes each one after three seconds.
 REPLY_QUEUES = """begin
@@ -48,7 +51,7 @@ class StopTests(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.cluster = cls.enterClassContext(RabbitCluster(4))
-        cls.muster = cls.enterClassContext(Muster())
+        cls.muster = cls.enterClassContext(RabbitMuster())
         cls.muster.environment["MUSTER_CLUSTER"] = "mq"
         cls.brokers = cls.cluster.brokers
         cls.first = cls.brokers[0]
@@ -278,7 +281,7 @@ class StopTests(unittest.TestCase):
         order = self.muster.folder / "restart"
         program = self.program(f'echo "$MUSTER_NODE" >{order}.new; mv {order}.new {order}; while [ -e {order} ]; do sleep 0.2; done')
         words = ["upgrade", *(each.name for each in brokers), "--id", "replies", "--run", program, "--settle", "2s"]
-        self.muster.start("upgrade", [test_etcd.MUSTER, *words])
+        self.muster.start("upgrade", [MUSTER, *words])
         upgrade, left = self.muster.processes[-1], {each.name: each for each in brokers}
         self.addCleanup(upgrade.terminate)
         while until("the upgrade goes on", lambda: order.exists() or upgrade.poll() is not None) and order.exists():
@@ -322,8 +325,3 @@ class StopTests(unittest.TestCase):
         self.knows(broker, "jobs")
         done = self.muster.run("upgrade", "--id", "dry", "--run", self.program("true"), "--dry-run", check=False)
         self.assert_answer(done, False, ["the non-durable queue cache"])
-
-
-if __name__ == "__main__":
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    unittest.main()

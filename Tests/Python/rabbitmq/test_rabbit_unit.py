@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Tests packaging/hooks/rabbitmq: when systemd starts a broker.
-
-  test_rabbit_unit.py
-"""
+"""Tests packaging/hooks/rabbitmq: when systemd starts a broker."""
 import os
 import pathlib
 import re
@@ -12,7 +8,10 @@ import subprocess
 import tempfile
 import unittest
 
-from patience import PATIENCE
+import pytest
+from fixtures.patience import PATIENCE
+
+pytestmark = [pytest.mark.step("rabbitmq-unit", "rabbitmq"), pytest.mark.unbuilt]
 
 SHIPPED = pathlib.Path(__file__).resolve().parents[3] / "packaging/hooks/rabbitmq"
 INSTALLED = "/etc/muster/hooks"
@@ -106,7 +105,3 @@ class UnitTests(unittest.TestCase):
         done = subprocess.run(["systemd-analyze", "verify", unit], capture_output=True, text=True, timeout=PATIENCE, check=False)
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertNotIn("muster.conf", done.stderr)
-
-
-if __name__ == "__main__":
-    unittest.main()

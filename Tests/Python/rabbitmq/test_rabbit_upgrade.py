@@ -1,25 +1,31 @@
-#!/usr/bin/env python3
-"""Tests agents while the brokers of RabbitMQ are upgraded, one after another.
-
-  test_rabbit_upgrade.py MUSTER       MUSTER is the built program. MUSTER_TEST_RABBITMQ and MUSTER_TEST_RABBITMQ_NEXT name the
-                                      directories with the programs of both releases
-"""
+"""Tests agents while the brokers of RabbitMQ are upgraded, one after another."""
+import contextlib
 import os
 import pathlib
 import signal
 import sys
 import unittest
 
-import test_etcd
-from rabbit_cluster import RabbitCluster
-from test_rabbitmq import POLICY, Muster, declare, until
+import pytest
+from rabbitmq.rabbit_cluster import RabbitCluster
+from rabbitmq.harness import POLICY, RabbitMuster, declare, until
+from releases import fetching
 
-NEXT = pathlib.Path(os.environ["MUSTER_TEST_RABBITMQ_NEXT"])
+pytestmark = pytest.mark.step("rabbitmq-upgrade", "rabbitmq-releases")
+
+NEXT = pathlib.Path(os.environ.get("MUSTER_TEST_RABBITMQ_NEXT", ""))
 
 
+@contextlib.contextmanager
+def both_releases():
+    with fetching.rabbitmq("4.1.3") as first, fetching.rabbitmq("4.2.5", variable="MUSTER_TEST_RABBITMQ_NEXT") as second:
+        yield first | second
+
+
+@pytest.mark.apart(environment=both_releases)
 class UpgradeTests(unittest.TestCase):
     def test_queues_keep_their_members_and_messages_while_two_releases_run(self):
-        with RabbitCluster(4) as cluster, Muster() as muster:
+        with RabbitCluster(4) as cluster, RabbitMuster() as muster:
             first, second, third, last = cluster.brokers
             declare(first)
             texts = [f"message {number}" for number in range(20)]
@@ -73,8 +79,3 @@ class UpgradeTests(unittest.TestCase):
 
     def stores(self, muster):
         return {each["node"]: each["store"] for each in muster.ask("nodes", "--cluster", "mq")["nodes"]}
-
-
-if __name__ == "__main__":
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    unittest.main()

@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable
 from typing import Any, Self
 
-from patience import PATIENCE, wait_for
+from fixtures.patience import PATIENCE, wait_for
 
 
 class Browser:
@@ -18,7 +18,7 @@ class Browser:
 
     def __init__(self, width: int = 1400, height: int = 900, scheme: str = "light", more: tuple[str, ...] = ()) -> None:
         program = shutil.which("chromium")
-        assert program, "there is no chromium: scripts/setup --for test installs it"
+        assert program, "there is no chromium: scripts/setup --for test-all installs it"
         self.profile = tempfile.mkdtemp()
         to_browser, self.writer = os.pipe()
         self.reader, from_browser = os.pipe()

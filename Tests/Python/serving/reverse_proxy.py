@@ -6,7 +6,7 @@ import socketserver
 import threading
 from collections.abc import Iterator
 
-from patience import PATIENCE
+from fixtures.patience import PATIENCE
 
 
 class Server(socketserver.ThreadingMixIn, http.server.HTTPServer):

@@ -11,8 +11,8 @@ import tempfile
 from collections.abc import Iterator
 from typing import Any
 
-import fleet
-from patience import PATIENCE, free_ports, wait_for
+from fixtures import fleet
+from fixtures.patience import PATIENCE, free_ports, wait_for
 
 TOKEN = "t0ken-of-alice-0123456789"
 # No node becomes silent and no view becomes old, however busy the machine is.

@@ -11,8 +11,8 @@ import subprocess
 import uuid
 from typing import Any
 
-from patience import PATIENCE, free_ports, wait_for
-from scratch import scratch_folder
+from fixtures.patience import PATIENCE, free_ports, wait_for
+from fixtures.scratch import scratch_folder
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 GUIDE = (ROOT / "docs/guides/https-reference.md").read_text()

@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Tests how clients and proxies reach `muster serve`: addresses, TLS, headers, and the examples for nginx and Caddy.
-
-  test_access.py MUSTER      MUSTER is the built program
-"""
+"""Tests how clients and proxies reach `muster serve`: addresses, TLS, headers, and the examples for nginx and Caddy."""
 import contextlib
 import http.client
 import os
@@ -12,17 +8,19 @@ import shutil
 import socket
 import ssl
 import subprocess
-import sys
 import threading
 import unittest
 from collections.abc import Callable, Iterator
 
-import stoppable
-from patience import PATIENCE, free_ports, wait_for
-from served import TOKEN, Server, World
+import pytest
+from fixtures.patience import PATIENCE, free_ports, wait_for
+from serving.served import TOKEN, Server, World
+from fixtures import built
+
+pytestmark = pytest.mark.step("access", "serving")
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-MUSTER = "muster"
+MUSTER = str(built.MUSTER)
 NAME = "muster.example.com"
 
 
@@ -298,10 +296,3 @@ class ProxyTests(AccessCase):
         file.write_text("{\n\tadmin off\n\tauto_https off\n}\n" + site)
         with self.running([program, "run", "--adapter", "caddyfile", "--config", str(file)], port, HOME=str(self.folder)):
             self.check(port)
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    MUSTER = str(pathlib.Path(sys.argv.pop(1)).resolve())
-    stoppable.main()

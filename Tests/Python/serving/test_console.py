@@ -1,23 +1,24 @@
-#!/usr/bin/env python3
-"""Tests the web console in a real browser, on a cluster that changes and after `muster dev`.
-
-  test_console.py MUSTER [--pictures FOLDER]       MUSTER is the built program
-"""
+"""Tests the web console in a real browser, on a cluster that changes and after `muster dev`."""
 import json
+import os
 import pathlib
 import re
 import sqlite3
 import subprocess
-import sys
 import unittest
 
-from browser import Browser
-from patience import PATIENCE, wait_for
-from scratch import scratch_folder
-from served import TOKEN, WAIT, World
+import pytest
+from serving.browser import Browser
+from fixtures.patience import PATIENCE, wait_for
+from fixtures.scratch import scratch_folder
+from serving.served import TOKEN, WAIT, World
+from fixtures import built
 
-MUSTER = "muster"
-PICTURES: pathlib.Path | None = None
+pytestmark = pytest.mark.step("console", "serving")
+
+MUSTER = str(built.MUSTER)
+# An existing folder for pictures of the pages.
+PICTURES = pathlib.Path(os.environ["MUSTER_TEST_PICTURES"]) if "MUSTER_TEST_PICTURES" in os.environ else None
 STRANGER = "<script>alert(1)<b>"
 
 
@@ -224,13 +225,3 @@ class StoryTests(PageCase):
         self.assertEqual(flags, ["below-floor", "while-frozen", "damped", "held", "risk-protected"], "those of the command")
         page.run("document.querySelector('[data-key=below-floor]').click()")
         page.shows("remove n3: possible")
-
-
-if __name__ == "__main__":
-    MUSTER = sys.argv.pop(1)
-    if "--pictures" in sys.argv:
-        place = sys.argv.index("--pictures")
-        PICTURES = pathlib.Path(sys.argv.pop(place + 1))
-        sys.argv.pop(place)
-        PICTURES.mkdir(parents=True, exist_ok=True)
-    unittest.main(verbosity=2)

@@ -1,25 +1,22 @@
-#!/usr/bin/env python3
-"""Tests what the gate for Kubernetes asks of Muster and of the pods, with a mock of the API server on this machine.
-
-  test_gate_requests.py MUSTER       MUSTER is the built program
-"""
+"""Tests what the gate for Kubernetes asks of Muster and of the pods, with a mock of the API server on this machine."""
 import http.server
 import json
-import os
 import socket
 import ssl
 import subprocess
-import sys
 import threading
 import unittest
 import urllib.request
 
-import fleet
-import stoppable
-from patience import PATIENCE, free_ports, wait_for
-from served import WAIT, World
+import pytest
+from fixtures import built, fleet
+from fixtures.patience import PATIENCE, free_ports, wait_for
 
-MUSTER = "muster"
+from serving.served import WAIT, World
+
+pytestmark = pytest.mark.step("gate-requests", "serving")
+
+MUSTER = str(built.MUSTER)
 FOUNDERS = ("kv-0", "kv-1", "kv-2")
 
 
@@ -172,8 +169,3 @@ class GateRequestTests(unittest.TestCase):
         self.assertEqual(extension["permit"], hold["request"])
         self.kubernetes.pods = [running_pod("kv-1", uid="new")]
         self.assertEqual(self.request("the pod kv-1 is replaced")["permit"], hold["request"])
-
-
-if __name__ == "__main__":
-    MUSTER = os.path.abspath(sys.argv.pop(1))
-    stoppable.main()

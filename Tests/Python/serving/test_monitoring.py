@@ -1,30 +1,29 @@
-#!/usr/bin/env python3
-"""Tests the metrics, the alert rules and the dashboard with promtool and a real Prometheus.
-
-  test_monitoring.py MUSTER       MUSTER is the built program
-"""
+"""Tests the metrics, the alert rules and the dashboard with promtool and a real Prometheus."""
 import contextlib
 import http.client
 import json
 import pathlib
 import re
 import subprocess
-import sys
 import tempfile
 import unittest
 import urllib.parse
 from collections.abc import Iterator
 from typing import Any
 
+import pytest
 import yaml
 
-from patience import PATIENCE, free_ports, wait_for
-from served import World
+from fixtures.patience import PATIENCE, free_ports, wait_for
+from serving.served import World
+from fixtures import built
+
+pytestmark = pytest.mark.step("monitoring", "serving")
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 RULES = ROOT / "packaging/prometheus/muster-alerts.yaml"
 DASHBOARD = ROOT / "packaging/grafana/muster-dashboard.json"
-MUSTER = "muster"
+MUSTER = str(built.MUSTER)
 
 
 def symptom(code: str, severity: str, problem: str = "") -> str:
@@ -227,8 +226,3 @@ class MonitoringTests(unittest.TestCase):
             world.nodes.running.add("n3")
             world.nodes.start("n3")
             wait_for("the alert is over", lambda: self.query(port, f"absent({alert})"))
-
-
-if __name__ == "__main__":
-    MUSTER = sys.argv.pop(1)
-    unittest.main(verbosity=2)

@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Tests `muster serve`: the API, requests, bad input, certificates, proxies, and pages that stay open when the server stops.
-
-  test_serve.py MUSTER       MUSTER is the built program
-"""
+"""Tests `muster serve`: the API, requests, bad input, certificates, proxies, and pages that stay open when the server stops."""
 import contextlib
 import http.client
 import json
@@ -18,14 +14,17 @@ import unittest
 from collections.abc import Iterator
 from typing import Any
 
-import stoppable
-from browser import Browser
-from console_figures import facts
-from patience import PATIENCE, wait_for
-from reverse_proxy import reverse_proxy
-from served import TOKEN, WAIT, Server, World
+import pytest
+from serving.browser import Browser
+from benchmarks.console_figures import facts
+from fixtures.patience import PATIENCE, STORY_LIMIT, wait_for
+from serving.reverse_proxy import reverse_proxy
+from serving.served import TOKEN, WAIT, Server, World
+from fixtures import built
 
-MUSTER = "muster"
+pytestmark = pytest.mark.step("http-api", "serving")
+
+MUSTER = str(built.MUSTER)
 
 
 def lasting(value: Any) -> Any:
@@ -400,7 +399,7 @@ class ServeTests(unittest.TestCase):
              "--suppress-health-check", "too_slow", "--request-timeout", str(PATIENCE),
              "--header", f"Authorization: Bearer {TOKEN}", *options],
             # The tool writes files to its working directory.
-            capture_output=True, text=True, timeout=PATIENCE, cwd=world.folder)
+            capture_output=True, text=True, timeout=STORY_LIMIT, cwd=world.folder)
         self.assertEqual(done.returncode, 0, done.stdout[-6000:] + done.stderr[-2000:])
 
     def test_queries_get_what_the_description_says(self) -> None:
@@ -411,8 +410,3 @@ class ServeTests(unittest.TestCase):
         world = World(MUSTER, members=False)
         self.addCleanup(world.close)
         self.check_description(world, "--include-method", "POST")
-
-
-if __name__ == "__main__":
-    MUSTER = os.path.abspath(sys.argv.pop(1))
-    stoppable.main()

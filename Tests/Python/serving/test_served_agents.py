@@ -1,7 +1,4 @@
-#!/usr/bin/env python3
 """Tests agents, commands, the Swift library and the console on a log over HTTPS, also while its servers fail.
-
-  test_served_agents.py MUSTER CLIENT      MUSTER is the built program, and CLIENT the built examples/client
 
 KafkaTests need MUSTER_TEST_KAFKA (host:port).
 """
@@ -9,22 +6,24 @@ import contextlib
 import http.client
 import json
 import os
-import pathlib
 import re
 import shutil
 import signal
 import subprocess
-import sys
 import unittest
 import uuid
 
-import stoppable
-from browser import Browser
-from file_group import FileGroup
-from patience import PATIENCE, free_ports, wait_for
-from served_log import ROOT, WAIT, ServedLog, token_of
+import pytest
+from fixtures import built
+from fixtures.file_group import FileGroup
+from fixtures.patience import PATIENCE, free_ports, wait_for
 
-MUSTER, CLIENT = "muster", "ClientService"
+from serving.browser import Browser
+from serving.served_log import ROOT, WAIT, ServedLog, token_of
+
+pytestmark = pytest.mark.step("https-agents", "serving")
+
+MUSTER, CLIENT = str(built.MUSTER), str(built.BUILD / "ClientService")
 FOUNDERS = ["n1", "n2", "n3"]
 # No node becomes silent and no view becomes old, however busy the machine is.
 POLICY = ["--lease", "1h", "--observation-age-max", "1h", "--removal-delay", "4h", "--stabilization", "300ms"]
@@ -176,6 +175,8 @@ class SQLiteTests(AgentCase):
         self.assert_each_command_ran_once()
 
 
+@pytest.mark.step("https-kafka", "kafka")
+@pytest.mark.kafka
 class KafkaTests(AgentCase):
     def test_clients_go_on_with_another_server(self) -> None:
         self.log = self.enterContext(ServedLog(MUSTER, f"kafka://{os.environ['MUSTER_TEST_KAFKA']}/https-{uuid.uuid4().hex}"))
@@ -200,10 +201,3 @@ class KafkaTests(AgentCase):
         second.send_signal(signal.SIGSTOP)
         self.ask("remove", "n4")
         self.assertEqual(self.group.log[4:], [["removeMember", "n4"]])
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 3:
-        sys.exit(__doc__)
-    MUSTER, CLIENT = (str(pathlib.Path(sys.argv.pop(1)).resolve()) for _ in range(2))
-    stoppable.main()

@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Tests what stands between a client and the served log: certificates, keys, proxies, and clients without a credential.
-
-  test_served_front.py MUSTER      MUSTER is the built program
-"""
+"""Tests what stands between a client and the served log: certificates, keys, proxies, and clients without a credential."""
 import contextlib
 import http.client
 import json
@@ -12,17 +8,28 @@ import socket
 import socketserver
 import ssl
 import subprocess
-import sys
 import threading
 import time
 import typing
 import unittest
 
-import stoppable
-from patience import PATIENCE, free_ports, wait_for
-from served_log import WAIT, ServedLog, event, identity, node_up, script, token_of
+import pytest
+from fixtures import built
+from fixtures.patience import PATIENCE, free_ports, wait_for
 
-MUSTER = "muster"
+from serving.served_log import (
+    WAIT,
+    ServedLog,
+    event,
+    identity,
+    node_up,
+    script,
+    token_of,
+)
+
+pytestmark = pytest.mark.step("https-front", "serving")
+
+MUSTER = str(built.MUSTER)
 
 
 class FrontCase(unittest.TestCase):
@@ -261,8 +268,3 @@ class ClientTests(FrontCase):
         self.log.muster("wait", "-c", "c", "--for", "node/n4=up", *WAIT)
         self.assertNotIn("driftDetected", self.log.muster("log").stdout)
         self.assertEqual(json.loads(self.log.muster("verify", "-o", "json").stdout)["findings"], [])
-
-
-if __name__ == "__main__":
-    MUSTER = str(pathlib.Path(sys.argv.pop(1)).resolve())
-    stoppable.main()

@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Tests the rights, the credentials, the limits and the CloudEvents of a log that is served over HTTPS.
-
-  test_served_log.py MUSTER      MUSTER is the built program
-"""
+"""Tests the rights, the credentials, the limits and the CloudEvents of a log that is served over HTTPS."""
 import base64
 import concurrent.futures
 import contextlib
@@ -13,16 +9,17 @@ import pathlib
 import re
 import shutil
 import subprocess
-import sys
 import unittest
 import uuid
 
 import jsonschema
-import stoppable
+import pytest
 from cloudevents.core.bindings import http as binding
 from cloudevents.core.v1.event import CloudEvent
-from patience import PATIENCE, free_ports, wait_for
-from served_log import (
+from fixtures import built
+from fixtures.patience import PATIENCE, free_ports, wait_for
+
+from serving.served_log import (
     BATCH,
     STRUCTURED,
     WAIT,
@@ -34,7 +31,9 @@ from served_log import (
     token_of,
 )
 
-MUSTER = "muster"
+pytestmark = pytest.mark.step("https", "serving")
+
+MUSTER = str(built.MUSTER)
 TOPICS = ["events", "heartbeats", "requests", "journal", "commands", "members", "snapshots", "quarantine"]
 PERSONS = {"reader", "operator"}
 ROLES = {"node", "observer", *PERSONS}
@@ -348,10 +347,3 @@ class LimitTests(ServedCase):
         for question in [*questions, {}, [], {"positions": start_of("journal")["positions"] * 2}, {"records": [{"topic": "events", "partition": 0}]}]:
             for operation in ("range", "offset", "held", "record", "fetch", "append"):
                 self.assertIn(self.log.ask(self.reader, "POST", f"/log/v1/{operation}", question)[0], (200, 400), (operation, question))
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    MUSTER = str(pathlib.Path(sys.argv.pop(1)).resolve())
-    stoppable.main()

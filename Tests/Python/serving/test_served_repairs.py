@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Tests what a served log says of a full disk and of a new journal, and the guide's recipe for a restore.
-
-  test_served_repairs.py MUSTER [TEST]      MUSTER is the built program
-"""
+"""Tests what a served log says of a full disk and of a new journal, and the guide's recipe for a restore."""
 import contextlib
 import os
 import pathlib
@@ -12,11 +8,15 @@ import subprocess
 import sys
 import unittest
 
-import stoppable
-from patience import PATIENCE, free_ports, wait_for
-from served_log import WAIT, ServedLog, script
+import pytest
+from fixtures import built
+from fixtures.patience import PATIENCE, free_ports, wait_for
 
-MUSTER = "muster"
+from serving.served_log import WAIT, ServedLog, script
+
+pytestmark = pytest.mark.step("https-repairs", "serving")
+
+MUSTER = str(built.MUSTER)
 NEW_JOURNAL = "this log has a new journal"
 
 
@@ -113,10 +113,3 @@ class RepairTests(unittest.TestCase):
         wait_for("the console runs", lambda: "serving http://" in self.log.said("serve"))
         self.log.start("manager", MUSTER, "manager")
         wait_for("the manager has its address", lambda: f"serving the log at {self.log.url}" in self.log.said("manager"))
-
-
-if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    MUSTER = str(pathlib.Path(sys.argv.pop(1)).resolve())
-    stoppable.main()

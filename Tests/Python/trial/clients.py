@@ -9,8 +9,8 @@ import threading
 import time
 from collections.abc import Callable
 
-from installation import Installation
-from machines import Disk, Machine
+from trial.installation import Installation
+from trial.machines import Disk, Machine
 
 # What an adapter raises if a server does not serve.
 NO_ANSWER = (OSError, http.client.HTTPException, KeyError, ValueError)

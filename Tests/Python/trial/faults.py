@@ -4,10 +4,10 @@ import signal
 import threading
 import time
 
-from clients import Clients
-from installation import Installation
-from judge import Judge
-from machines import Disk, Machine
+from trial.clients import Clients
+from trial.installation import Installation
+from trial.judge import Judge
+from trial.machines import Disk, Machine
 
 OF_NODES = ("kill_server", "freeze_server", "kill_agent", "freeze_agent", "power_off", "cut_off", "cut_one_link", "slow_link", "fill_disk")
 OF_DISKS = ("empty_disk", "unmount_disk", "set_back_disk")

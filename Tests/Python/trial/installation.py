@@ -6,10 +6,11 @@ import shlex
 import subprocess
 import threading
 
-from engines.base import Engine
-from machines import DATA, Machine, Room
-from patience import wait_for
-from timeline import Timeline
+from fixtures.patience import wait_for
+
+from trial.engines.base import Engine
+from trial.machines import DATA, Machine, Room
+from trial.timeline import Timeline
 
 # The default times, shortened so that a trial sees many removals.
 POLICY = ("--heartbeat-interval 2s --lease 8s --removal-delay 25s --trust-delay 5s --stabilization 3s --backoff-max 10s --stall-retry 1m "

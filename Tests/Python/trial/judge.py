@@ -3,12 +3,12 @@ import collections
 import threading
 import time
 
-from clients import NO_ANSWER, Clients, Store
-from engines.base import Group, Unavailable
-from installation import Installation
-from machines import Disk
-from outage import FAILURES_MIN, Outage
-from tally import Tally
+from trial.clients import NO_ANSWER, Clients, Store
+from trial.engines.base import Group, Unavailable
+from trial.installation import Installation
+from trial.machines import Disk
+from trial.outage import FAILURES_MIN, Outage
+from trial.tally import Tally
 
 # Muster need not know of a fault that is younger than this many seconds.
 GRACE = 15

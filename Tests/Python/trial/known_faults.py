@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Shows that the trial is not blind: it has to find faults that release 4 of Muster is known to have.
 
 The trials are ordinary ones, and know nothing of these faults. A fault counts if the timeline has its cause, and later the judge's finding.
@@ -12,9 +11,10 @@ import subprocess
 import sys
 import tempfile
 
-import machines
-import released
-from step import ROOT
+from fixtures import released
+from fixtures.built import ROOT
+
+from trial import machines
 
 RELEASE, FAULTS_MIN, ENGINES_MIN = 4, 4, 3
 # The engine, the seed, and the minutes of faults.
@@ -52,7 +52,7 @@ def finds_enough(muster: pathlib.Path, logs: pathlib.Path) -> bool:
     for engine, seed, minutes in RUNS:
         folder = logs / f"{engine}-{seed}"
         if not folder.exists():
-            subprocess.run([sys.executable, pathlib.Path(__file__).with_name("trial.py"), muster, engine, f"--seed={seed}", f"--minutes={minutes}",
+            subprocess.run([sys.executable, "-m", "trial.trial", muster, engine, f"--seed={seed}", f"--minutes={minutes}",
                             f"--packaging={packaging}", f"--logs={folder}"], check=False)
         for fault in faults_in((folder / "timeline.txt").read_text(), engine):
             print(f"FOUND on {engine} with seed {seed}: {fault}")

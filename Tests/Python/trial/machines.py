@@ -10,9 +10,10 @@ import sys
 import tempfile
 import time
 
-from neighbours import FILES, Neighbours
-from patience import wait_for
-from step import ROOT, leave_out
+import pytest
+from fixtures.built import ROOT
+from fixtures.neighbours import FILES, Neighbours
+from fixtures.patience import wait_for
 
 # Where each machine has the volume with the data of its server.
 DATA = "/var/lib/store"
@@ -28,7 +29,7 @@ def run(line: str) -> None:
 
 def require_namespaces() -> None:
     if os.geteuid() != 0 or not shutil.which("ip") or subprocess.run([*UNSHARE, "true"], capture_output=True, check=False).returncode:
-        leave_out("it needs root, namespaces and the program ip")
+        pytest.skip("it needs root, namespaces and the program ip")
 
 
 def enter_namespaces() -> None:

@@ -7,11 +7,11 @@ import re
 import threading
 import time
 
-from clients import NO_ANSWER, Clients
-from installation import Installation
-from judge import Judge
-from machines import Machine
-from risks import gives_up
+from trial.clients import NO_ANSWER, Clients
+from trial.installation import Installation
+from trial.judge import Judge
+from trial.machines import Machine
+from trial.risks import gives_up
 
 DONE, REFUSED, TIMED_OUT = 0, 6, 8
 UPGRADE = """#!/bin/sh

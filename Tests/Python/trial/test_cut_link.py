@@ -1,41 +1,42 @@
-#!/usr/bin/env python3
-"""Cuts the link between the two followers of a real engine. Their leader sees both as healthy, but they elect nobody without it.
-
-  test_cut_link.py MUSTER ENGINE      MUSTER is the built program
-"""
+"""Cuts the link between the two followers of a real engine. Their leader sees both as healthy, but they elect nobody without it."""
 import contextlib
 import pathlib
 import random
 import shutil
-import sys
 import tempfile
 import time
 import unittest
 
-import machines
-import stoppable
-from clients import NO_ANSWER, Clients
-from engines import ENGINES
-from installation import Installation
-from judge import Judge
-from patience import wait_for
-from people import DONE, REFUSED
-from step import ROOT
-from timeline import Timeline
+import pytest
+from fixtures.built import MUSTER, ROOT
+from fixtures.patience import wait_for
+from runner import apart
 
-MUSTER, ENGINE = pathlib.Path("muster"), "etcd"
+from trial import machines
+from trial.clients import NO_ANSWER, Clients
+from trial.engines import ENGINES
+from trial.installation import Installation
+from trial.judge import Judge
+from trial.people import DONE, REFUSED
+from trial.timeline import Timeline
+
+pytestmark = pytest.mark.apart(namespaces=apart.MACHINE)
 
 
-class CutLinkTests(unittest.TestCase):
+class CutLink:
+    ENGINE: str
+
     def setUp(self):
+        apart.require(apart.MACHINE)
+        machines.enter_namespaces()
         self.logs = pathlib.Path(tempfile.mkdtemp(prefix="muster-cut-link-"))
         print(f"After a failure, the logs stay in {self.logs}.", flush=True)
         (self.logs / "room").mkdir()
         self.room = machines.Room(MUSTER, ROOT / "packaging", self.logs / "room", self.logs)
         self.timeline = Timeline(self.logs / "timeline.txt")
-        self.installation = Installation(ENGINES[ENGINE], self.room, self.timeline, random.Random(0), size=3)
+        self.installation = Installation(ENGINES[self.ENGINE], self.room, self.timeline, random.Random(0), size=3)
         self.engine, self.clients = self.installation.engine, Clients(self.installation, random.Random(0))
-        if ENGINE == "rabbitmq":
+        if self.ENGINE == "rabbitmq":
             # With pause_minority, both followers stop by themselves.
             self.engine.handling, self.engine.options = "autoheal", []
         self.installation.start()
@@ -51,7 +52,7 @@ class CutLinkTests(unittest.TestCase):
 
         with self.room.partition(one, [other], is_complete=False):
             self.timeline.note("fault", f"{one} and {other} do not reach each other")
-            if ENGINE == "rabbitmq":
+            if self.ENGINE == "rabbitmq":
                 self.check_refusals_while_brokers_part(leader)
                 # A broker that restarts itself after a partition can fail, and then stays stopped.
                 one.power_off()
@@ -59,7 +60,7 @@ class CutLinkTests(unittest.TestCase):
             else:
                 self.check_refusal(leader, one, other)
         self.timeline.note("fault", "the link works again")
-        if ENGINE == "rabbitmq":
+        if self.ENGINE == "rabbitmq":
             one.boot()
             other.boot()
 
@@ -122,9 +123,27 @@ class CutLinkTests(unittest.TestCase):
         shutil.rmtree(self.logs)
 
 
-if __name__ == "__main__":
-    if len(sys.argv) < 3 or sys.argv[2] not in ENGINES:
-        sys.exit(__doc__)
-    machines.enter_namespaces()
-    MUSTER, ENGINE = pathlib.Path(sys.argv.pop(1)).resolve(), sys.argv.pop(1)
-    stoppable.main()
+@pytest.mark.step("cut-link-etcd", "trials")
+class EtcdTests(CutLink, unittest.TestCase):
+    ENGINE = "etcd"
+
+
+@pytest.mark.step("cut-link-kafka", "trials")
+@pytest.mark.kafka
+class KafkaTests(CutLink, unittest.TestCase):
+    ENGINE = "kafka"
+
+
+@pytest.mark.step("cut-link-nats", "trials")
+class NatsTests(CutLink, unittest.TestCase):
+    ENGINE = "nats"
+
+
+@pytest.mark.step("cut-link-rabbitmq", "trials")
+class RabbitMQTests(CutLink, unittest.TestCase):
+    ENGINE = "rabbitmq"
+
+
+@pytest.mark.step("cut-link-zookeeper", "trials")
+class ZooKeeperTests(CutLink, unittest.TestCase):
+    ENGINE = "zookeeper"

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Tests the judge of the trial with planted faults."""
 import pathlib
 import random
@@ -8,10 +7,14 @@ import time
 import unittest
 from unittest import mock
 
-from clients import Clients, Store
-from engines.base import Group, Unavailable
-from judge import GRACE, Judge
-from people import DONE, REFUSED, TIMED_OUT, Person
+import pytest
+
+from trial.clients import Clients, Store
+from trial.engines.base import Group, Unavailable
+from trial.judge import GRACE, Judge
+from trial.people import DONE, REFUSED, TIMED_OUT, Person
+
+pytestmark = [pytest.mark.step("trial-judge", "ci"), pytest.mark.unbuilt]
 
 FOUR = Group(("m1", "m2", "m3", "m4"), is_whole=False)
 
@@ -221,7 +224,3 @@ class AftermathTests(PlantedFaultCase):
         self.installation.query.side_effect = ({"lastDecision": number} for number in range(100))
         self.judge.check_journal()
         self.assert_finds("does not verify", "does not come to rest")
-
-
-if __name__ == "__main__":
-    unittest.main()

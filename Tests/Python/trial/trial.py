@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Lets people, faults and clients work on a real engine under Muster's care, all at random, and judges the outcome by the engine."""
 import argparse
 import datetime
@@ -12,16 +11,17 @@ import threading
 import time
 import traceback
 
-import machines
-from clients import Clients
-from engines import ENGINES
-from faults import Faults, choose_kinds
-from installation import Installation
-from judge import Judge
-from patience import wait_for
-from people import Person
-from step import ROOT
-from timeline import Timeline
+from fixtures.built import ROOT
+from fixtures.patience import wait_for
+
+from trial import machines
+from trial.clients import Clients
+from trial.engines import ENGINES
+from trial.faults import Faults, choose_kinds
+from trial.installation import Installation
+from trial.judge import Judge
+from trial.people import Person
+from trial.timeline import Timeline
 
 # The decisions that the timeline shows.
 SHOWN = ("commandIssued", "sagaStarted", "sagaStalled", "nodeJoined", "nodeRemoved", "nodeDown", "nodeReleased")

@@ -11,8 +11,15 @@ package struct FrozenRelease: Sendable {
     package static let home = URL(filePath: #filePath).deletingLastPathComponent()
         .deletingLastPathComponent().deletingLastPathComponent().appending(path: "Released")
 
-    /// All releases, oldest first.
-    package static let all: [FrozenRelease] = {
+    /// The releases to test, oldest first: all, unless `MUSTER_TEST_FROZEN` chooses some.
+    package static let all: [FrozenRelease] =
+        switch ProcessInfo.processInfo.environment["MUSTER_TEST_FROZEN"] {
+        case "newest": stored.suffix(1)
+        case "earlier": stored.dropLast()
+        default: stored
+        }
+
+    private static let stored: [FrozenRelease] = {
         let names = (try? FileManager.default.contentsOfDirectory(atPath: home.path())) ?? []
         return names.compactMap(Int.init).sorted().map {
             FrozenRelease(number: $0, folder: home.appending(path: "\($0)"))

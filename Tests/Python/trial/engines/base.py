@@ -4,9 +4,10 @@ import dataclasses
 import random
 import re
 
-from machines import DATA, Machine, Room
-from ordinary_stores import FILES
-from step import ROOT
+from agent.ordinary_stores import FILES
+from fixtures.built import ROOT
+
+from trial.machines import DATA, Machine, Room
 
 PASSWORD = "trial-password"
 # The trial goes on with another server after this many seconds, as a client does.

@@ -6,7 +6,7 @@ import ssl
 import urllib.error
 import urllib.request
 
-from machines import DATA, Machine, run
+from trial.machines import DATA, Machine, run
 
 from .base import FOUNDED, HURRY, PASSWORD, Engine, Group, Unavailable
 

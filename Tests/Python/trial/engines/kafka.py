@@ -6,8 +6,9 @@ import socket
 import struct
 
 from confluent_kafka import KafkaException, admin
-from kraft_cluster import CLUSTER, HOME, LOG, LOGGING
-from machines import DATA, Machine
+from kafka_controllers.kraft_cluster import CLUSTER, HOME, LOG, LOGGING
+
+from trial.machines import DATA, Machine
 
 from .base import FOUNDED, HURRY, Engine, Group, Unavailable
 

@@ -6,8 +6,9 @@ import re
 import secrets
 import socket
 
-from machines import DATA, Machine
-from ordinary_stores import FILES
+from agent.ordinary_stores import FILES
+
+from trial.machines import DATA, Machine
 
 from .base import HURRY, PASSWORD, Engine, Group, Unavailable, block_of_guide
 

@@ -11,10 +11,11 @@ import time
 import urllib.error
 import urllib.request
 
-from amqp_reader import read_stream
-from machines import DATA, Machine
-from rabbit_cluster import CALM, PROGRAMS, program
-from step import ROOT
+from fixtures.built import ROOT
+from rabbitmq.amqp_reader import read_stream
+from rabbitmq.rabbit_cluster import CALM, PROGRAMS, program
+
+from trial.machines import DATA, Machine
 
 from .base import FOUNDED, HURRY, PASSWORD, Engine, Group, Unavailable
 

@@ -5,11 +5,12 @@ import hashlib
 import re
 import socket
 
+from agent.ordinary_stores import class_path
 from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException
 from kazoo.handlers.threading import KazooTimeoutError
-from machines import DATA, Machine
-from ordinary_stores import class_path
+
+from trial.machines import DATA, Machine
 
 from .base import HURRY, PASSWORD, Engine, Group, Unavailable, block_of_guide
 

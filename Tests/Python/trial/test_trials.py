@@ -1,0 +1,36 @@
+"""Runs the random trial on each engine."""
+import pytest
+from fixtures.programs import succeed_in_python
+
+from trial import machines
+from trial.engines import ENGINES
+
+
+def on_each_engine(prefix: str, part: str) -> pytest.MarkDecorator:
+    def on(engine: str):
+        needs = [pytest.mark.kafka] if engine == "kafka" else []
+        return pytest.param(engine, marks=[pytest.mark.step(f"{prefix}-{engine}", part), *needs])
+
+    return pytest.mark.parametrize("engine", [on(engine) for engine in ENGINES])
+
+
+@pytest.fixture(autouse=True)
+def namespaces():
+    machines.require_namespaces()
+
+
+@on_each_engine("trial", "trials")
+def test_a_short_trial_is_clean(muster, engine):
+    succeed_in_python("trial.trial", muster, engine, "--seed", 1, "--minutes", 1 if engine == "etcd" else 3)
+
+
+@on_each_engine("trial-long", "search")
+@pytest.mark.timeout(2 * 3600)
+def test_a_long_trial_is_clean(muster, engine, seed):
+    succeed_in_python("trial.trial", muster, engine, "--seed", seed, "--minutes", 12)
+
+
+@pytest.mark.step("trial-known-faults", "search")
+@pytest.mark.timeout(8 * 3600)
+def test_the_trial_finds_the_known_faults_of_an_earlier_release():
+    succeed_in_python("trial.known_faults")
