@@ -24,6 +24,16 @@ class FrozenCase(unittest.TestCase):
         return found
 
 
+class HeartbeatFileTests(FrozenCase):
+    def test_a_new_heartbeat_follows_the_one_in_the_file(self) -> None:
+        for folder in self.frozen("heartbeats"):
+            with self.subTest(folder), ServedLog(MUSTER) as log:
+                for packed in folder.iterdir():
+                    (log.folder / packed.stem).write_bytes(gzip.decompress(packed.read_bytes()))
+                said = log.muster("publish", "heartbeat", "--cluster", "orders", "--node", "n1", "--store", "1" * 32, "-o", "json").stdout
+                self.assertEqual(json.loads(said)["offset"], "1")
+
+
 class BackupTests(FrozenCase):
     def test_a_restored_backup_has_the_journal_and_the_members_of_its_log(self) -> None:
         for backup in self.frozen("*.backup"):
