@@ -43,9 +43,11 @@ let components = [
         "Rules/MusterPermits", situation,
         ["MusterSafety", "MusterLiveness", "MusterAdmission", "MusterIntents"]),
     module(
+        "Rules/MusterMemberList", situation, ["MusterLiveness", "MusterAdmission", "MusterPermits"]),
+    module(
         "Rules/MusterCore", situation,
         ["MusterSafety", "MusterReports", "MusterLiveness", "MusterAdmission", "MusterPlanner"],
-        ["MusterIntents", "MusterAllocator", "MusterChanges", "MusterPermits"]),
+        ["MusterIntents", "MusterAllocator", "MusterChanges", "MusterPermits", "MusterMemberList"]),
     module("Rules/MusterFindings", situation, ["MusterAllocator", "MusterCore"]),
 ]
 
@@ -176,7 +178,7 @@ let suites = [
     tests("MusterSchemaTests", ["MusterCommandLine"]),
     tests(
         "MusterLogTests", ["MusterSQLite", "MusterKafka", "CLibrdkafka"],
-        ["MusterRemote", "MusterGateway", "MusterHTTP"]),
+        ["MusterRemote", "MusterGateway", "MusterHTTP", "MusterManager"]),
     tests("MusterSQLiteTests", ["MusterSQLite", "CSQLite", "muster-log-torture"]),
     tests("MusterLogChoiceTests", ["MusterLogChoice"]),
     tests(
@@ -227,7 +229,7 @@ func module(
     let name = String(path.split(separator: "/").last ?? "")
     return .target(
         name: name, dependencies: named(uses), path: "\(root)/\(path)", exclude: exclude,
-        swiftSettings: settings(name, isRule: path.hasPrefix("Rules/")))
+        swiftSettings: settings(name))
 }
 
 /// - Parameter usesJemalloc: a manager passes records between threads. With this `malloc` it makes
@@ -257,7 +259,7 @@ func named(_ lists: [[String]]) -> [Target.Dependency] {
     Set(lists.joined()).sorted().map { .byName(name: $0) }
 }
 
-func settings(_ name: String, isRule: Bool = false) -> [SwiftSetting] {
+func settings(_ name: String) -> [SwiftSetting] {
     let features = [
         "ExistentialAny", "InternalImportsByDefault", "MemberImportVisibility",
         "NonisolatedNonsendingByDefault", "InferIsolatedConformances", "ImmutableWeakCaptures",
@@ -265,7 +267,7 @@ func settings(_ name: String, isRule: Bool = false) -> [SwiftSetting] {
     var settings: [SwiftSetting] = [.treatAllWarnings(as: .error)]
     settings += features.map { .enableUpcomingFeature($0) }
     if isForTests() {
-        let isOptimized = isRule || ["MusterModel", "MusterWire"].contains(name)
+        let isOptimized = ["MusterModel", "MusterWire", "MusterState"].contains(name)
         let whole = ["-whole-module-optimization", "-num-threads", "2"]
         // The compiler neither reads a module twice nor checks its own intermediate code.
         let once = ["-no-emit-module-separately-wmo"]

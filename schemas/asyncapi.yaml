@@ -44,6 +44,8 @@ channels:
         "$ref": "#/components/messages/commandFailed"
       commandOutcomeUnknown:
         "$ref": "#/components/messages/commandOutcomeUnknown"
+      nodeDown:
+        "$ref": "#/components/messages/nodeDown"
     bindings:
       kafka:
         topicConfiguration:
@@ -128,6 +130,8 @@ channels:
         "$ref": "#/components/messages/finishRequested"
       readdressRequested:
         "$ref": "#/components/messages/readdressRequested"
+      memberListRequested:
+        "$ref": "#/components/messages/memberListRequested"
     bindings:
       kafka:
         topicConfiguration:
@@ -536,6 +540,17 @@ components:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
           "$ref": "./muster.commandOutcomeUnknown.v1.json"
+    nodeDown:
+      name: muster.nodeDown.v1
+      title: nodeDown
+      summary: "The node is down, as it says itself or whoever watches it."
+      traits:
+        - "$ref": "#/components/messageTraits/cloudEvent"
+        - "$ref": "#/components/messageTraits/clusterKey"
+      payload:
+        schemaFormat: "application/schema+json;version=draft-2020-12"
+        schema:
+          "$ref": "./muster.nodeDown.v1.json"
     heartbeat:
       name: muster.heartbeat.v1
       title: heartbeat
@@ -822,6 +837,17 @@ components:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
           "$ref": "./muster.readdressRequested.v1.json"
+    memberListRequested:
+      name: muster.memberListRequested.v1
+      title: memberListRequested
+      summary: "Change the cluster's policy, including membership, liveness or sync."
+      traits:
+        - "$ref": "#/components/messageTraits/cloudEvent"
+        - "$ref": "#/components/messageTraits/clusterKey"
+      payload:
+        schemaFormat: "application/schema+json;version=draft-2020-12"
+        schema:
+          "$ref": "./muster.memberListRequested.v1.json"
     journal:
       name: muster.journal.v1
       title: journal

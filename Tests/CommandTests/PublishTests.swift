@@ -14,18 +14,26 @@ struct PublishTests {
         log: SceneLog
     ) async throws {
         try await Scene.withFacts(log) { scene in
+            try await scene.running {
+                try await scene.prepare(
+                    "configure", "--cluster", "workers", "--membership", "events", "--timeout",
+                    "10m")
+            }
             var types: Set<String> = []
             for (path, command) in Table.program.leaves
             where path.first == "publish" && path.last != "lines" {
                 let example = try #require(command.examples.first, "\(path)")
-                let run = try await scene.muster.run(Self.words(example.line) + ["-o", "json"])
+                // The scene's `orders` is a Raft cluster, which takes no `nodeDown`.
+                let cluster = path.last == "node-down" ? "workers" : "orders"
+                let words = Self.words(example.line).map { $0 == "orders" ? cluster : $0 }
+                let run = try await scene.muster.run(words + ["-o", "json"])
                 #expect(run.status == 0, "\(path): \(run.err)")
                 let json = try run.json()
                 types.insert(try #require(json["type"] as? String))
                 let message = try await scene.input(json)
                 #expect(message.event.id == json["id"] as? String)
                 #expect(message.message.type.name == json["type"] as? String)
-                #expect(message.message.cluster.text == "orders")
+                #expect(message.message.cluster.text == cluster)
             }
             let all = MessageType.all.filter { type in
                 type.topics.contains(.events) || type.topics.contains(.heartbeats)

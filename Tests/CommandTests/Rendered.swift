@@ -72,10 +72,11 @@ struct Rendered {
                     continue
                 }
                 guard case .array(let element)? = shape[rows] else { continue }
-                for row in list {
-                    missing += self.missing(
-                        row, columns.filter { isWide || !$0.isWideOnly }, element, lines)
+                let shown = columns.filter { column in
+                    let hasValue = list.contains { lookUp($0, column.path) != nil }
+                    return (isWide || !column.isWideOnly) && (hasValue || !column.needsValue)
                 }
+                for row in list { missing += self.missing(row, shown, element, lines) }
             case .blocks(let rows, _, let kinds):
                 let headlines = (lookUp(json, rows) as? [Any] ?? []).compactMap {
                     lookUp($0, kinds[0].path) as? String

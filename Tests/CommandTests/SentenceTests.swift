@@ -8,7 +8,7 @@ import Testing
 
     @Test func `every refusal code has its own sentence, which contains details`() {
         // These sentences are complete without details.
-        let plain: [Refusal.Code] = [.standalone, .duplicate, .backlog]
+        let plain: [Refusal.Code] = [.standalone, .duplicate, .backlog, .outage, .restored]
         var seen: Set<String> = []
         for code in Refusal.Code.allCases {
             let refusal = Refusal(

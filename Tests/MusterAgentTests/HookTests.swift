@@ -162,7 +162,7 @@ struct HookTests {
         world.settle()
         let reasons = world.facts.compactMap { fact -> String? in
             switch fact {
-            case .syncFailed(_, _, let reason, _): reason
+            case .syncFailed(_, _, let reason, _, _): reason
             case .commandFailed(let report, _): report.detail
             default: nil
             }

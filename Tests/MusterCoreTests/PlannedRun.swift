@@ -113,7 +113,7 @@ struct PlannedRun {
             for subject in state.subjectsToEvaluate(afterReportOf: nil) {
                 switch subject {
                 case .liveness, .removal, .blindness: continue
-                case .change, .seats, .placement, .request, .old:
+                case .change, .seats, .placement, .request, .announcements, .old:
                     if decide(.wake(subject), .timer(subject)) { isQuiet = false }
                 }
             }

@@ -334,6 +334,7 @@ struct ScriptRunner {
             case "catchUpTimeout": patch.catchUpTimeout = try Self.duration(pair[1])
             case "learnersMax": patch.learnersMax = UInt32(pair[1])
             case "replicas": patch.replicas = UInt32(pair[1])
+            case "membership": patch.membership = Policy.MembershipSource(rawValue: pair[1])
             case "movesMax": patch.movesMax = UInt32(pair[1])
             case "placement": patch.placement = Policy.Mode(rawValue: pair[1])
             default: throw Failure(description: "unknown policy \(pair[0])")

@@ -239,7 +239,7 @@ import Testing
         #expect(outcomes(of: copy.id, in: rest) == ["succeeded"])
         #expect(
             rest.contains {
-                if case .fact(.synced(let identity, group, _)) = $0 {
+                if case .fact(.synced(let identity, group, _, _)) = $0 {
                     identity.node == names[3]
                 } else {
                     false

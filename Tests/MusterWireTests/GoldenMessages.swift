@@ -32,7 +32,7 @@ enum GoldenMessages {
         causation: "e-0", traceParent: "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01",
         traceState: "vendor=1")
 
-    static let inputs: [Input] = facts + heartbeats + requests
+    static let inputs: [Input] = facts + heartbeats + requests + Sample.listInputs.map(input)
 
     private static func input(_ name: String, _ content: InputMessage.Content) -> Input {
         Input(name: name, message: InputMessage(Sample.cluster, content))
@@ -217,6 +217,11 @@ enum GoldenMessages {
             ("decision.copies", Sample.decision(cause, Sample.copyEvents, full: false)),
             ("decision.risks", Sample.decision(cause, Sample.endOfRisks, full: false)),
             ("decision.permits", Sample.permitDecision()),
+            (
+                "decision.list",
+                Sample.decision(
+                    .timer(.announcements(MembershipVersion(4))), Sample.listEvents, full: false)
+            ),
             ("decision.gate", Sample.gateDecision(cause)),
             ("decision.space", Sample.decision(cause, Sample.spaceEvents, full: false)),
         ]
@@ -331,6 +336,11 @@ enum GoldenMessages {
             Snapshot(
                 journalOffset: Offset(1), headOffset: nil, foldVersion: 1, state: Sample.copyState)
         ),
+        (
+            "snapshot.list",
+            Snapshot(
+                journalOffset: Offset(1), headOffset: nil, foldVersion: 1, state: Sample.listState)
+        ),
     ]
 
     static let checkpoint: Checkpoint = {
@@ -374,6 +384,7 @@ enum GoldenMessages {
             ("member.later", Sample.laterState), ("member.histories", Sample.historyState),
             ("member.inventory", Sample.inventoryState), ("member.gate", Sample.gateState),
             ("member.permits", Sample.permitState), ("member.copies", Sample.copyState),
+            ("member.list", Sample.listState),
         ]
         .compactMap { name, state in
             MemberRecord(state, Sample.n1).map {

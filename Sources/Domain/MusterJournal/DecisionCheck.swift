@@ -1,22 +1,22 @@
 internal import MusterCore
 internal import MusterLog
-internal import MusterModel
+package import MusterModel
 internal import MusterState
-internal import MusterWire
+package import MusterWire
 
 /// Decides a recorded input again, with the state that the record extends and the evidence that it
 /// contains, and describes the differences.
-struct DecisionCheck {
+package struct DecisionCheck {
     private let decision: Decision
     private let state: ClusterState
     private let position: Position
     /// The differences; empty if there are none.
-    private(set) var findings: [AuditFinding] = []
+    package private(set) var findings: [AuditFinding] = []
 
     /// - Parameters:
     ///   - state: the state that the decision extends.
     ///   - position: the position of its record.
-    init(
+    package init(
         _ decision: Decision, on state: ClusterState, at position: Position, _ inputs: InputReader
     ) {
         self.decision = decision

@@ -35,11 +35,24 @@ extension InputReader {
 extension InputReader.Incoming {
     /// What a manager decides about; nil for evidence only.
     package func input(at position: Position, appended: Timestamp) -> Input? {
-        message.content.decided.map {
-            Input(
-                cluster: message.cluster, source: .record(position, appended: appended),
-                content: $0, correlation: correlation)
+        guard let content = message.content.decided else { return nil }
+        var input = Input(
+            cluster: message.cluster, source: .record(position, appended: appended),
+            content: content, correlation: correlation)
+        if case .fact = content { input.digest = message.node.map(digest) }
+        return input
+    }
+
+    /// FNV-1a of what makes the event unique. Journals contain it, so it never changes. With the node in it,
+    /// two nodes may count their events from 1.
+    private func digest(about node: NodeID) -> UInt64 {
+        var hash: UInt64 = 0xCBF2_9CE4_8422_2325
+        func mix(_ byte: UInt8) { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01B3 }
+        for text in [event.source, event.id, event.type, node.text] {
+            for byte in text.utf8 { mix(byte) }
+            mix(0)
         }
+        return hash
     }
 }
 

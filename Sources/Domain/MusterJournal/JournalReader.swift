@@ -52,7 +52,7 @@ package struct JournalReader {
         package let partition: Int32
         /// The decisions of this process that were not read back yet, oldest first.
         fileprivate var own = InputQueue<OwnDecision>()
-        /// The state that includes them; nil if there are none.
+        /// The state that includes them; nil stands for `state`.
         package fileprivate(set) var ahead: ClusterState?
     }
 
@@ -212,7 +212,9 @@ package struct JournalReader {
         clusters[index].beyond = nil
         judge?(clusters[index].state, decision)
         let left = decision.nodesLeft(clusters.span[index].state.groups)
-        if clusters[index].own.isEmpty, let ahead = clusters[index].ahead.take() {
+        // If the two states became one, the next decision would copy all nodes. A list can have very many.
+        let keepsBothStates = clusters.span[index].state.hasMemberList
+        if clusters[index].own.isEmpty, !keepsBothStates, let ahead = clusters[index].ahead.take() {
             clusters[index].state = ahead
         } else {
             clusters[index].state.evolve(decision, hash: hash)

@@ -40,6 +40,13 @@ extension MemberRecord {
         isRemovedByOthers =
             state.tombstones[known.identity.store].map { $0.reason == .external && !$0.stopped }
             ?? false
+        if state.hasMemberList {
+            version = state.membershipVersion
+            memberSince = known.listing.memberSince
+            isSynced = known.listing.isSynced
+            // An agent would found a Raft group.
+            isFresh = false
+        }
     }
 
     private static func entries(of node: NodeID, _ known: NodeState, in state: ClusterState)

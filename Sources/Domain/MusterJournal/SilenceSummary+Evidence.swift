@@ -69,7 +69,9 @@ extension GroupEvidence {
 extension ClusterState {
     /// From when the heartbeats must be read to judge the pending removals; nil if none is pending.
     package func startOfRemovalEvidence(given summary: SilenceSummary?) -> Timestamp? {
-        guard let scheduled = nodes.values.lazy.compactMap(\.removal?.since).min() else {
+        // Only the reports of leaders have to cover a whole removal delay.
+        guard !hasMemberList, let scheduled = nodes.values.lazy.compactMap(\.removal?.since).min()
+        else {
             return nil
         }
         let start = scheduled - lease * (Policy.downLeases + 1)

@@ -12,6 +12,7 @@ package struct ClusterNames {
     private var known: [ClusterID]
     /// Whether the names of all clusters are known. Otherwise none is taken for new.
     private var isComplete = true
+    private var withMemberList: Set<ClusterID> = []
 
     package init(known: [ClusterID]) { self.known = known }
 
@@ -21,6 +22,7 @@ package struct ClusterNames {
         do {
             let projection = try await ProjectionLoader().load(log)
             self.init(known: projection.keptClusters.map(\.id))
+            withMemberList = Set(projection.keptClusters.filter(\.hasMemberList).map(\.id))
         } catch ProjectionError.empty {
             self.init(known: [])
         } catch LogError.permission {
@@ -32,12 +34,19 @@ package struct ClusterNames {
     /// Warns on standard error if a new cluster would have a name similar to an existing one.
     ///
     /// - Throws: an error for a new name that begins or ends with a space.
+    @discardableResult
     package static func check(_ name: ClusterID, _ call: Invocation, _ log: any EventLog)
-        async throws
+        async throws -> ClusterNames
     {
         var names = try await ClusterNames(of: log)
         try names.refuseOuterSpace(name)
         if let warning = names.warning(of: name) { call.output.note(warning) }
+        return names
+    }
+
+    /// Whether the members of a cluster follow from events; nil if this user may not read that.
+    package func hasMemberList(_ name: ClusterID) -> Bool? {
+        isComplete ? withMemberList.contains(name) : nil
     }
 
     /// - Throws: an error for a new name that begins or ends with a space.

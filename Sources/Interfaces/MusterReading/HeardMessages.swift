@@ -109,7 +109,8 @@ extension ClusterState {
     ) {
         evidence.discardOutdated(after: breaks, engineSince: engineSince)
         switch message.content {
-        case .heartbeat(let heartbeat):
+        case .heartbeat(let stated):
+            guard let heartbeat = admitting(stated) else { return }
             let isCurrent = nodes.isCurrent(heartbeat.identity)
             evidence.ingest(heartbeat, heard, lease: lease, isCurrent: isCurrent)
         case .report(let report):
@@ -117,7 +118,7 @@ extension ClusterState {
             ingest(whole, heard, said: heard.appended, isFact: false, into: &evidence)
         case .fact(.groupObserved(let report)):
             ingest(report, heard, said: heard.appended, isFact: true, into: &evidence)
-        case .fact(.nodeUp(let up)):
+        case .fact(.nodeUp(let up)) where !hasMemberList:
             let isCurrent = nodes.isCurrent(up.identity)
             evidence.ingest(up, heard, lease: lease, isCurrent: isCurrent)
         case .fact, .request: break

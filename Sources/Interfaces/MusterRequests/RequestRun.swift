@@ -246,7 +246,7 @@ package struct RequestRun: Sendable {
         if let change = change(follower, outcome) {
             outcome.steps = GroupStep.all(of: change)
         } else if outcome.word == .accepted, let node, takesReplicasAway,
-            let state = follower.state(of: outcome.cluster)
+            let state = follower.state(of: outcome.cluster), !state.hasMemberList
         {
             outcome.steps = state.moves(from: node).flatMap(GroupStep.all(of:))
             outcome.about.append(

@@ -60,8 +60,8 @@ package struct Backtest {
     /// Records from before the start. A manager that takes over reads them again.
     private var lead: [RecordedInput] = []
     private var commands: [CommandID: Command] = [:]
-    /// When each store was heard after its first removal.
-    private var signs: [StoreID: [Timestamp]] = [:]
+    /// When each node was heard after its first removal.
+    private var signs: [NodeIdentity: [Timestamp]] = [:]
     private var heardNext = Offset.zero
     private var requests: UInt64 = 0
     private let home: Int32
@@ -207,6 +207,10 @@ package struct Backtest {
             message.content = .fact(.commandFailed(translated(report, run), failure))
         case .fact(.commandOutcomeUnknown(let report)):
             message.content = .fact(.commandOutcomeUnknown(translated(report, run)))
+        case .fact(let fact) where run.state?.hasMemberList == true:
+            guard var event = LifecycleEvent(fact), let id = event.command else { break }
+            event.command = translated(id, run)
+            message.content = .fact(.lifecycle(event))
         case .request(var request):
             request.onlyAt = nil
             message.content = .request(request)
@@ -218,31 +222,39 @@ package struct Backtest {
     }
 
     private func translated(_ report: CommandReport, _ run: ReplayedManager) -> CommandReport {
-        guard let command = commands[report.command] else { return report }
+        var report = report
+        report.command = translated(report.command, run)
+        return report
+    }
+
+    private func translated(_ id: CommandID, _ run: ReplayedManager) -> CommandID {
+        guard let command = commands[id] else { return id }
         let own = run.state?.outstandingCommands.first { _, mine in
             mine.action.name == command.action.name && mine.group == command.group
                 && mine.node == command.node && mine.store == command.store
         }
-        var report = report
-        if let own { report.command = own.id }
-        return report
+        return own?.id ?? id
     }
 
     /// Notes signs of life of nodes that were removed.
     private mutating func note(_ content: InputMessage.Content, at moment: Timestamp) {
-        let store: StoreID
+        let sender: NodeIdentity
         switch content {
-        case .heartbeat(let heartbeat): store = heartbeat.identity.store
-        case .fact(.nodeUp(let up)): store = up.identity.store
+        case .heartbeat(let heartbeat): sender = heartbeat.identity
+        case .fact(.nodeUp(let up)): sender = up.identity
+        case .fact(.lifecycle(let event)) where event.kind == .nodeUp:
+            sender = NodeIdentity(event.node)
         default: return
         }
+        let isList = runs?.recorded.state?.hasMemberList == true
+        let subject = NodeIdentity(sender.node, store: isList ? nil : sender.store)
         func isRemoved(_ run: ReplayedManager?) -> Bool {
             run?.outcome.decisions.contains {
-                $0.kind == .removal && $0.store == store && $0.began < moment
+                $0.kind == .removal && $0.subject == subject && $0.began < moment
             } ?? false
         }
         if isRemoved(runs?.recorded) || isRemoved(runs?.other) {
-            signs[store, default: []].append(moment)
+            signs[subject, default: []].append(moment)
         }
     }
 

@@ -73,7 +73,7 @@ package struct BacktestReport: Sendable {
     init(
         journal: PolicyOutcome, recorded: PolicyOutcome, other: PolicyOutcome, to: Timestamp,
         until: Timestamp, wrongWithin: Duration, tolerance: Duration,
-        signs: [StoreID: [Timestamp]]
+        signs: [NodeIdentity: [Timestamp]]
     ) {
         recordedSpares = recorded.spares
         otherSpares = other.spares
@@ -127,9 +127,9 @@ package struct BacktestReport: Sendable {
 extension BacktestReport.Comparison {
     /// Finds out whether a removal was right.
     fileprivate mutating func judge(
-        until: Timestamp, wrongWithin: Duration, signs: [StoreID: [Timestamp]]
+        until: Timestamp, wrongWithin: Duration, signs: [NodeIdentity: [Timestamp]]
     ) {
-        let signs = decision?.store.flatMap { signs[$0] } ?? []
+        let signs = decision?.subject.flatMap { signs[$0] } ?? []
         func judgement(_ removal: AutomaticDecision) -> BacktestReport.Judgement {
             let back = signs.first { $0 > removal.began }
             if let back, back - removal.began <= wrongWithin { return .wrong }

@@ -31,7 +31,11 @@ package struct AutomaticDecision: Hashable, Sendable {
         guard kind == other.kind else { return false }
         if kind == .freeze { return began <= other.ended ?? end && other.began <= ended ?? end }
         return store == other.store && group == other.group
+            && (store != nil || nodes == other.nodes)
     }
+
+    /// The node with its disk. In a list of members, the name alone identifies a node.
+    var subject: NodeIdentity? { nodes.first.map { NodeIdentity($0, store: store) } }
 }
 
 /// The automatic decisions under one policy, as far as a back-test compares them.
@@ -67,6 +71,9 @@ package struct PolicyOutcome: Hashable, Sendable {
                     $0.isLike(promotion, until: at) && $0.nodes == promotion.nodes
                 }
                 if !isKnown { decisions.append(promotion) }
+            case .list(.memberRemoved(let command, .silence)) where decision.principal == nil:
+                decisions.append(
+                    .init(kind: .removal, nodes: [command.node], store: nil, began: at))
             case .cluster(.frozen(let silent)):
                 if let freeze = lastFreeze, decisions[freeze].ended == nil {
                     decisions[freeze].nodes = Set(decisions[freeze].nodes + silent).sorted()

@@ -83,12 +83,13 @@ package struct RecordedWorld {
     private mutating func note(_ event: Event, _ at: Timestamp) {
         switch event {
         case .cluster(.policyConfigured(let policy)): stabilization = policy.stabilization
-        case .node(.started(let up, _)):
+        case .node(.started(let up, _)), .list(.cameUp(let up)):
             endContact(up.identity.node, at)
             processes[up.identity.node] = (up.identity, up.boot)
             close(up.identity.node, at)
             open(up.identity.node, at)
         case .node(.suspected(let node, let heard, by: nil)): close(node, heard)
+        case .list(.wentDown(let node, _)): close(node, at)
         case .node(.returned(let node, _)):
             endContact(node, at)
             open(node, at)

@@ -220,8 +220,13 @@ struct FollowedRemovals: Sendable {
         var outcome = PolicyOutcome()
         for decision in decisions.map(\.decision) {
             outcome.note(decision)
-            for case .node(.returned(let node, _)) in decision.events {
-                returned[node, default: []].append(decision.at)
+            for event in decision.events {
+                switch event {
+                case .node(.returned(let node, _)): returned[node, default: []].append(decision.at)
+                case .list(.cameUp(let up)):
+                    returned[up.identity.node, default: []].append(decision.at)
+                default: break
+                }
             }
         }
         removals = outcome.removals
@@ -232,7 +237,7 @@ struct FollowedRemovals: Sendable {
         let returns = removal.nodes.flatMap { returned[$0] ?? [] }
         return removals.contains { known in
             let between = min(known.began, removal.began)...max(known.began, removal.began)
-            return known.store == removal.store && !returns.contains { between.contains($0) }
+            return known.subject == removal.subject && !returns.contains { between.contains($0) }
         }
     }
 }

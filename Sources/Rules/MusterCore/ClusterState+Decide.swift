@@ -42,7 +42,9 @@ extension Input {
         switch content {
         case .fact: return (nil, correlation)
         case .request(let request): return (request.principal, correlation)
-        case .wake(.liveness), .wake(.removal), .wake(.blindness), .wake(.placement): owner = nil
+        case .wake(.liveness), .wake(.removal), .wake(.blindness), .wake(.placement),
+            .wake(.announcements):
+            owner = nil
         case .wake(.request(let id)):
             return state.waitingRequest(id).map { ($0.request.principal, $0.correlation) } ?? (
                 nil, ""

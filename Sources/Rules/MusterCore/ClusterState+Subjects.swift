@@ -1,3 +1,4 @@
+internal import MusterMemberList
 package import MusterModel
 internal import MusterState
 
@@ -11,6 +12,9 @@ extension ClusterState {
     /// - Parameter reportedGroups: the groups of the report; nil to evaluate everything.
     package func subjectsToEvaluate(afterReportOf reportedGroups: [GroupID]?) -> [Subject] {
         if hasLegacySteps { return [.liveness] }
+        if let list = ListSubjects(self) {
+            return reportedGroups == nil ? list.all : list.afterFact
+        }
         var result: [Subject] = reportedGroups == nil ? [.liveness] : []
         let disputed = groupsInUnusualState { $0.disputed != nil }
         result += disputed.filter { reportedGroups?.contains($0) ?? true }.map(Subject.seats)
@@ -105,6 +109,7 @@ extension ClusterState {
     /// Normally that is everything. As a shortcut, if the cluster's only change has just started or
     /// issued a command, only that change and its groups are evaluated.
     package func subjectsToEvaluate(after events: [Event]) -> [Subject] {
+        if let list = ListSubjects(self) { return list.after(events) }
         guard !allocation.movesReplicasIndividually, changes.count == 1, waiting.isEmpty else {
             return subjectsToEvaluate(afterReportOf: nil)
         }

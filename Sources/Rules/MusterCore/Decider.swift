@@ -2,6 +2,7 @@ internal import MusterAllocator
 internal import MusterChanges
 internal import MusterIntents
 internal import MusterLiveness
+internal import MusterMemberList
 internal import MusterModel
 internal import MusterPermits
 internal import MusterPlanner
@@ -23,6 +24,7 @@ internal import MusterVerdicts
 /// | permits | who may stop which node? | `MusterPermits` |
 /// | planner | what is the next step from the observed group to the wanted one? | `MusterPlanner` |
 /// | safety | does this step or stop keep every majority and every last copy? | `MusterSafety` |
+/// | member list | who is a member of a cluster without Raft groups? | `MusterMemberList` |
 ///
 /// The module's invariants: deciding changes no state, the same arguments always give the same
 /// events, and a log record that was already decided gives no events. `ClusterInvariants` checks
@@ -55,6 +57,9 @@ struct Decider: ComponentWithAllocator {
         }
         switch input.content {
         case .fact(let fact):
+            if let list = ListRules(situation) {
+                return list.events(for: fact, digest: input.digest)
+            }
             return prependingMigrationEvent(events(for: fact, appendedAt: input.said ?? now))
         case .request(let request):
             let answer = situation.withRequestContext(correlation: input.correlation) {
@@ -68,6 +73,7 @@ struct Decider: ComponentWithAllocator {
     /// Evaluates the subject's work items in order, and returns the events of the first item that
     /// has any.
     func decideWakeUp(_ subject: Subject) -> [Event] {
+        if let list = ListRules(situation) { return list.events(for: subject) }
         var events: [Event] = []
         evaluate(subject) { _, verdict in
             events = VerdictRecorder(situation).events(for: verdict)
@@ -118,9 +124,9 @@ struct Decider: ComponentWithAllocator {
         case .syncStarted(let identity, let group, let source):
             return nodeReports.events(
                 forCopyOf: group, to: identity, .syncing(source: source, since: now))
-        case .synced(let identity, let group, let index):
+        case .synced(let identity, let group, let index, _):
             return nodeReports.events(forCopyOf: group, to: identity, .synced(index))
-        case .syncFailed(let identity, let group, let reason, _):
+        case .syncFailed(let identity, let group, let reason, _, _):
             let attempts = nodeReports.copyAttempts(of: group, to: identity.node)
             return nodeReports.events(
                 forCopyOf: group, to: identity, .failed(reason, attempts: attempts))
@@ -128,6 +134,8 @@ struct Decider: ComponentWithAllocator {
         case .commandFailed(let report, let failure):
             return outcomes.events(for: report, .failed(failure))
         case .commandOutcomeUnknown(let report): return outcomes.events(for: report, .unknown)
+        // A Raft cluster demands the full identity. The manager has quarantined this fact.
+        case .lifecycle: return []
         }
     }
 
@@ -145,6 +153,7 @@ struct Decider: ComponentWithAllocator {
             )
         case .change(let node): evaluateNode(node) { listener($0, delayingPrematureChange($1)) }
         case .seats(let group): evaluateGroup(group, listener)
+        case .announcements: break
         case .placement: MoveScheduler(allocator).evaluate(listener)
         case .request(let id):
             let verdict = cluster.waitingRequest(id).map(RequestDispatcher(allocator).verdict(on:))

@@ -2,6 +2,7 @@ internal import MusterAdmission
 internal import MusterAllocator
 internal import MusterChanges
 internal import MusterLiveness
+internal import MusterMemberList
 internal import MusterModel
 internal import MusterPermits
 internal import MusterReports
@@ -70,6 +71,7 @@ struct RequestDispatcher: ComponentWithAllocator {
     }
 
     private func dispatch(_ request: Request) throws(RefusalError) -> NonEmptyEvents {
+        if let events = try ListRules(situation)?.events(for: request) { return events }
         func withCompletion(_ events: [Event]) -> NonEmptyEvents {
             request.completionEvents.prepending(events)
         }
@@ -124,7 +126,8 @@ struct RequestDispatcher: ComponentWithAllocator {
             return try withCompletion(holds.eventsPausingAutomation(request, for: length))
         case .resume: return try withCompletion(holds.eventsResumingAutomation())
         // Requests about the cluster as a whole.
-        case .configure(let patch): return try withCompletion(eventsChangingPolicy(patch))
+        case .configure(let patch):
+            return try withCompletion(eventsChangingPolicy(patch, by: request.id))
         case .adopt(let node):
             try throwIfRefused(
                 requestAdmission.refusalIfClusterHasNoPolicy
@@ -139,7 +142,9 @@ struct RequestDispatcher: ComponentWithAllocator {
         }
     }
 
-    private func eventsChangingPolicy(_ patch: PolicyPatch) throws(RefusalError) -> [Event] {
+    private func eventsChangingPolicy(_ patch: PolicyPatch, by request: RequestID)
+        throws(RefusalError) -> [Event]
+    {
         let new = patch.applied(to: policy)
         try throwIfRefused(new.invalidity)
         // Placement cannot be switched off during a move, because nodes would then join all groups
@@ -150,7 +155,9 @@ struct RequestDispatcher: ComponentWithAllocator {
             throw RefusalError(.busy(move.change.node, with: move.change, group: group, at: now))
         }
         if new == cluster.policy { return [] }
-        return [.cluster(.policyConfigured(new))]
+        return try MembershipSwitch(situation).events(before: new, by: request) + [
+            .cluster(.policyConfigured(new))
+        ]
             + RemovalDeadlines(situation).events(afterPolicyBecomes: new)
     }
 

@@ -36,7 +36,13 @@ extension ClusterState {
     /// Whether the cluster has nodes, but all their disks are empty and no group has been observed.
     package var hasNoServer: Bool {
         !nodes.isEmpty && groups.values.allSatisfy { $0.configuration == nil && $0.leader == nil }
-            && nodes.values.allSatisfy(\.blank)
+            && nodes.values.allSatisfy(\.blank) && !hasMemberList
+    }
+
+    /// Whether Muster waits for Raft groups, although no node has ever mentioned an engine.
+    package var hasNoRaftGroup: Bool {
+        !hasMemberList && !nodes.isEmpty && groups.isEmpty && engine == nil && breaks.isEmpty
+            && !nodes.hasValue { !$0.groups.isEmpty || $0.engine != nil || !$0.problems.isEmpty }
     }
 
     /// The protected groups of users that lose a copy when the node is removed.

@@ -31,20 +31,7 @@ package struct Diagnosis: Sendable {
     package init(_ state: ClusterState, _ evidence: Evidence, now: Timestamp, healthTime: Timestamp)
     {
         let examined = ExaminedCluster(state, evidence, now: now, healthTime: healthTime)
-        let groups = GroupSymptoms(examined: examined)
-        let cluster = ClusterSymptoms(examined: examined)
-        var found = groups.symptomsOfOutages
-        found += ReportedSymptoms(examined: examined).all
-        found += cluster.symptomsOfSuspendedRemovals
-        found += NodeSymptoms(examined: examined).all
-        found += groups.symptomsOfWeaknesses
-        found += CopySymptoms(examined: examined).all
-        found += WorkSymptoms(examined: examined).all(besides: found.flatMap(\.workItems))
-        found += cluster.symptomsOfAutomationAndAddresses
-        if found.allSatisfy({ $0.severity > .trouble }), let silence = cluster.symptomIfNoNodeIsUp {
-            found.append(silence)
-        }
-        found += InferredCauses(examined: examined).all
+        var found = Self.symptoms(of: examined)
         let onset = Onset(examined: examined)
         for (index, symptom) in found.enumerated() {
             found[index].cluster = state.id
@@ -60,5 +47,26 @@ package struct Diagnosis: Sendable {
             default: false
             }
         }
+    }
+
+    private static func symptoms(of examined: ExaminedCluster) -> [Symptom] {
+        let cluster = ClusterSymptoms(examined: examined)
+        if let list = examined.state.memberList {
+            return ListSymptoms(examined: examined, list: list).all
+                + cluster.symptomsOfSuspendedRemovals + cluster.symptomsOfAutomationAndAddresses
+        }
+        let groups = GroupSymptoms(examined: examined)
+        var found = groups.symptomsOfOutages
+        found += ReportedSymptoms(examined: examined).all
+        found += cluster.symptomsOfSuspendedRemovals
+        found += NodeSymptoms(examined: examined).all
+        found += groups.symptomsOfWeaknesses
+        found += CopySymptoms(examined: examined).all
+        found += WorkSymptoms(examined: examined).all(besides: found.flatMap(\.workItems))
+        found += cluster.symptomsOfAutomationAndAddresses
+        if found.allSatisfy({ $0.severity > .trouble }), let silence = cluster.symptomIfNoNodeIsUp {
+            found.append(silence)
+        }
+        return found + InferredCauses(examined: examined).all
     }
 }

@@ -7,7 +7,7 @@ package enum FindingCode: String, CaseIterable, Sendable {
     case journalDamaged, inputsLost, logFull, clockBehind, noManager, decisionsLate
     case decisionTooLarge, logSettings, managerWarning
     // What operators have asked for
-    case held, paused, approvalWaits
+    case held, paused, approvalWaits, listSuspended
     // The identity and the data of a node
     case duplicateNode, separateGroup, foreignData, lastCopyMissing, diskLost
     // Agents
@@ -55,7 +55,8 @@ package enum FindingCode: String, CaseIterable, Sendable {
         case .removalsSuspended, .removalBlocked, .changeStuck, .nodeAvoided, .diskStaysFull:
             .blockedWork
         case .decisionTooLarge, .logSettings, .managerWarning, .paused, .approvalWaits,
-            .tooFewVoters, .fragileGroup, .weakerProof, .nodeWarning, .nodeOutside, .noServer:
+            .tooFewVoters, .fragileGroup, .weakerProof, .nodeWarning, .nodeOutside, .noServer,
+            .listSuspended:
             .independent
         }
     }

@@ -21,7 +21,7 @@ struct Onset {
         case .cluster(let condition):
             time(of: condition, on: symptom.nodes.compactMap { state.nodes[$0] })
         case .copies(let condition): time(of: condition)
-        case .inferred, .foundInLog: nil
+        case .list, .inferred, .foundInLog: nil
         }
     }
 

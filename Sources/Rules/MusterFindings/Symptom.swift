@@ -55,6 +55,7 @@ package struct Symptom: Sendable {
         case copies(CopyCondition)
         case work(WorkCondition)
         case cluster(ClusterCondition)
+        case list(ListCondition)
         /// A cause that no agent reports. It becomes a finding only if it explains another symptom.
         case inferred(InferredCause)
         /// A problem of the log or its managers. The caller that has read the log keeps the

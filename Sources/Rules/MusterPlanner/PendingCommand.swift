@@ -192,8 +192,5 @@ struct PendingCommand: PlannerComponent {
 
     private var attemptsMax: UInt32 { step.name == .seed ? 3 : policy.attemptsMax }
 
-    private var backoff: Duration {
-        let doublings = min(Int(step.attempt) - 1, 20)
-        return min(policy.backoffMax, policy.backoffMin * (1 << max(0, doublings)))
-    }
+    private var backoff: Duration { policy.backoff(afterFailures: step.attempt) }
 }

@@ -1,6 +1,7 @@
 import MusterLog
 import MusterManager
 import MusterModel
+import MusterWire
 import Testing
 
 struct PublisherTests {
@@ -14,7 +15,7 @@ struct PublisherTests {
     }
 
     @Test mutating func `a failed command is published again after a pause`() {
-        publisher.publish(.command(record), context(at: .zero), &effects)
+        publisher.publish(.command(.zero, record), context(at: .zero), &effects)
         _ = publisher.fail(1, outage, now: .zero, &effects)
         publisher.publishWhatIsDue(isStopping: false, context(at: .zero), &effects)
         #expect(publisher.appendCount == 1)

@@ -184,6 +184,10 @@ enum Incident {
             .cluster(
                 fault: [unreportedDeletion, "wait 30s; policy join=listed"],
                 says: "publish group-deleted", remedy: ["deny n1 g2"])
+        case .listSuspended:
+            .cluster(
+                "policy membership=events; up n1", fault: ["found g1 n1; wait 5s"], nodes: ["n1"],
+                says: "`muster adopt`", remedy: ["silence n1; request adopt"])
         case .noServer:
             .cluster(
                 "policy join=listed", fault: ["up n1; wait 10s"], says: "Start the first server",

@@ -75,7 +75,8 @@ extension Decision {
                 sequence: sequence, index: UInt32(index), prefix: hash.words.0)
             switch event {
             case .command(.issued(let command, _)), .command(.observationAsked(let command)),
-                .command(.addressAsked(let command, _)):
+                .command(.addressAsked(let command, _)), .list(.copyOrdered(let command)),
+                .list(.memberAdded(let command)), .list(.memberRemoved(let command, _)):
                 result.append((id, command))
             default: continue
             }

@@ -15,6 +15,7 @@ package enum Event: Hashable, Sendable {
     case step(StepEvent)
     case command(CommandEvent)
     case move(MoveEvent)
+    indirect case list(ListEvent)
     indirect case old(OldEvent)
 
     /// Why a hold, a permit or a pause ended.
@@ -47,6 +48,7 @@ extension Event {
         case .step(let event): event.subject
         case .command(let event): event.subject
         case .move(let event): event.subject
+        case .list(let event): (event.node, nil)
         case .old(let event): event.subject
         }
     }

@@ -6,6 +6,8 @@ package struct Input: Hashable, Sendable {
     /// Connects related records: the event's `correlationid`, otherwise its id. Empty for a
     /// wake-up.
     package var correlation: String
+    /// The same for each repetition of a lifecycle event; nil if the input has no id.
+    package var digest: UInt64?
 
     /// The source of an input.
     package enum Source: Hashable, Sendable {
@@ -57,5 +59,7 @@ package enum Subject: Hashable, Sendable {
     case seats(GroupID)
     /// A request that waits for evidence.
     case request(RequestID)
+    /// The manager has published the announcements of a `MemberList` up to this version.
+    case announcements(MembershipVersion)
     indirect case old(OldSubject)
 }

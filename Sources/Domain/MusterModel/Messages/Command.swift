@@ -58,6 +58,10 @@ package struct Command: Hashable, Sendable {
     package var incarnation: GroupIncarnation?
     /// The objections of the engine's own check that the request behind the command has accepted.
     package var risks = AcceptedRisks()
+    /// The version of a `MemberList` that this command announces; nil if an agent has to carry it out.
+    package var version: MembershipVersion?
+    /// In a `MemberList`: the address of the added node, or of the source of a copy. It may be empty.
+    package var address = ""
 
     /// The kind of command.
     package enum Action: Hashable, Sendable {

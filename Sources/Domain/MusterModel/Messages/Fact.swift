@@ -16,11 +16,14 @@ package enum Fact: Hashable, Sendable {
     case groupDeleted(NodeIdentity, group: GroupID, incarnation: GroupIncarnation? = nil)
     case syncStarted(NodeIdentity, group: GroupID, source: NodeID)
     /// The node has the group's data up to that entry.
-    case synced(NodeIdentity, group: GroupID, index: LogIndex)
-    case syncFailed(NodeIdentity, group: GroupID, reason: String, retryable: Bool)
+    case synced(NodeIdentity, group: GroupID, index: LogIndex, command: CommandID? = nil)
+    case syncFailed(
+        NodeIdentity, group: GroupID, reason: String, retryable: Bool, command: CommandID? = nil)
     case commandSucceeded(CommandReport)
     case commandFailed(CommandReport, CommandFailure)
     case commandOutcomeUnknown(CommandReport)
+    /// An event without the full identity that Raft clusters demand.
+    case lifecycle(LifecycleEvent)
 }
 
 /// The announcement of a node's process.

@@ -132,6 +132,8 @@ package struct Heartbeat: Hashable, Sendable {
     package var answersQuestions = false
     /// Nil while no question is asked, or its answer is not ready.
     @Boxed package var answer: StopAnswer?
+    /// Whether the message lacks a part of the identity. Only a cluster with a `MemberList` accepts that.
+    package var isShort = false
 
     package init(identity: NodeIdentity, boot: BootID, copies: [CopyProgress]) {
         self.identity = identity

@@ -14,7 +14,7 @@ package struct PolicyMember: Sendable {
     /// The path of the value in a policy, by the kind of value.
     package enum Place: Sendable {
         case mode(Path<Policy.Mode>)
-        case joinPolicy(Path<Policy.JoinPolicy>)
+        case choice(PolicyChoice)
         case nodes(Path<[NodeID]>)
         case count(Path<UInt32>)
         case length(Path<Duration>)
@@ -32,7 +32,7 @@ package struct PolicyMember: Sendable {
     package var path: PartialKeyPath<Policy> {
         switch place {
         case .mode(let path): path
-        case .joinPolicy(let path): path
+        case .choice(let choice): choice.words.path
         case .nodes(let path): path
         case .count(let path): path
         case .length(let path): path
@@ -43,7 +43,7 @@ package struct PolicyMember: Sendable {
     package func value(in policy: Policy) -> any Hashable & Sendable {
         switch place {
         case .mode(let path): policy[keyPath: path]
-        case .joinPolicy(let path): policy[keyPath: path]
+        case .choice(let choice): choice.words.value(policy)
         case .nodes(let path): policy[keyPath: path]
         case .count(let path): policy[keyPath: path]
         case .length(let path): policy[keyPath: path]
@@ -54,7 +54,7 @@ package struct PolicyMember: Sendable {
     func copy(from source: Policy, to target: inout Policy) {
         switch place {
         case .mode(let path): target[keyPath: path] = source[keyPath: path]
-        case .joinPolicy(let path): target[keyPath: path] = source[keyPath: path]
+        case .choice(let choice): choice.words.copy(source, &target)
         case .nodes(let path): target[keyPath: path] = source[keyPath: path]
         case .count(let path): target[keyPath: path] = source[keyPath: path]
         case .length(let path): target[keyPath: path] = source[keyPath: path]
@@ -79,7 +79,7 @@ extension Policy {
             "The automation mode for silent voters that can only be replaced, not removed."
         ),
         .init(
-            "joinPolicy", .joinPolicy(\.joinPolicy),
+            "joinPolicy", .choice(.joinPolicy(\.joinPolicy)),
             "The nodes that may join automatically: all valid ones (open), or the listed ones."),
         .init("listed", .nodes(\.listed), "The list of nodes that may join automatically."),
         .init(
@@ -161,6 +161,18 @@ extension Policy {
         .init(
             "diskUseMax", .count(\.diskUseMax), since: 5,
             "The percentage of a disk beyond which no move fills it, if its agent reports the space."
+        ),
+        .init(
+            "membership", .choice(.membership(\.membership)), since: 22,
+            "What decides the members: the reports of Raft groups, or the lifecycle events of the nodes."
+        ),
+        .init(
+            "liveness", .choice(.liveness(\.liveness)), since: 22,
+            "With membership from events, what shows that a node is down: an event, or also missing heartbeats."
+        ),
+        .init(
+            "sync", .choice(.sync(\.sync)), since: 22,
+            "With membership from events, whether a node gets a copy of the data before it is a member."
         ),
     ]
 }

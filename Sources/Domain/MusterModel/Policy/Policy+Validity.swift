@@ -26,7 +26,7 @@ extension Policy {
             "lease \(lease.milliseconds) ms is under two heartbeat intervals of "
                 + "\(heartbeatInterval.milliseconds) ms: one lost heartbeat would be a silence")
         expect(
-            removalDelay >= lease * Policy.downLeases,
+            removalDelay >= lease * Policy.downLeases || !expectsHeartbeats,
             "removalDelay \(removalDelay.milliseconds) ms is under three leases of "
                 + "\(lease.milliseconds) ms")
         expect(stabilization > .zero, "stabilization is not positive")
@@ -42,6 +42,12 @@ extension Policy {
         expect(observeLimit > .zero && startLimit > .zero, "a command limit is not positive")
         expect(copyLimit > .zero && catchUpTimeout > .zero, "a progress limit is not positive")
         expect(stallRetry > .zero, "stallRetry is not positive")
+        expect(
+            membership == .raft || replicas == 0,
+            "with membership from events, Muster places no replicas")
+        expect(
+            membership == .events || liveness == .events && sync == .copy,
+            "liveness and sync apply only with --membership events")
         return first
     }
 }

@@ -18,6 +18,27 @@ package struct Policy: Hashable, Sendable {
         case listed
     }
 
+    /// Who decides which nodes are members.
+    package enum MembershipSource: String, CaseIterable, Hashable, Sendable {
+        /// The Raft groups, as their leaders report them.
+        case raft
+        /// The journal, from lifecycle events: see `MemberList`.
+        case events
+    }
+
+    /// What shows that a node of a `MemberList` is down.
+    package enum LivenessSource: String, CaseIterable, Hashable, Sendable {
+        case events
+        /// Also its silence.
+        case heartbeats
+    }
+
+    /// Whether a node of a `MemberList` copies data before it becomes a member.
+    package enum Sync: String, CaseIterable, Hashable, Sendable {
+        case copy
+        case nothing = "none"
+    }
+
     package var join: Mode = .act
     package var promotion: Mode = .act
     package var removal: Mode = .act
@@ -62,7 +83,19 @@ package struct Policy: Hashable, Sendable {
     /// No move fills a disk beyond so many percent.
     package var diskUseMax: UInt32 = 85
 
+    package var membership: MembershipSource = .raft
+    package var liveness: LivenessSource = .events
+    package var sync: Sync = .copy
+
     package init() {}
+
+    /// Whether the silence of a node means anything.
+    package var expectsHeartbeats: Bool { membership == .raft || liveness == .heartbeats }
+
+    /// The wait after so many failed attempts in a row.
+    package func backoff(afterFailures count: UInt32) -> Duration {
+        min(backoffMax, backoffMin * (1 << min(20, max(0, Int(count) - 1))))
+    }
 
     /// How many copies one node gets at the same time. A slow node leaves places for the others.
     package var copiesPerNode: Int {

@@ -11,6 +11,13 @@ package struct PolicyPatch: Hashable, Sendable {
 
     package init() {}
 
+    /// The patch of `--membership events`.
+    package static var choosingMemberList: PolicyPatch {
+        var patch = PolicyPatch()
+        patch.membership = .events
+        return patch
+    }
+
     package subscript<Value>(dynamicMember member: WritableKeyPath<Policy, Value>) -> Value? {
         get { changes & Self.bit(of: member) == 0 ? nil : wanted[keyPath: member] }
         set {
@@ -37,9 +44,19 @@ package struct PolicyPatch: Hashable, Sendable {
             .map(\.element)
     }
 
-    /// The policy with this patch applied.
+    /// Whether it asks for anything that only a cluster with a `MemberList` has.
+    package var concernsMemberList: Bool {
+        wanted.membership != .raft || wanted.liveness != .events || wanted.sync != .copy
+    }
+
+    /// The policy with this patch applied. Another source of the membership brings its own defaults.
     package func applied(to policy: Policy) -> Policy {
         var result = policy
+        if let source = self.membership, source != policy.membership {
+            let hasList = !(self.listed ?? policy.listed).isEmpty
+            result.joinPolicy = source == .events && !hasList ? .open : .listed
+            (result.liveness, result.sync) = (.events, .copy)
+        }
         for member in members { member.copy(from: wanted, to: &result) }
         return result
     }

@@ -28,6 +28,7 @@ package enum EndingCause: Int64, CaseIterable, RefusalNumber {
     case sourceReturned = 21
     case enoughReplicas = 22
     case balancingSuspended = 23
+    case nodeRestarted = 24
 
     package init(stored number: Int64) { self = Self(rawValue: number) ?? .unrecorded }
 
@@ -59,6 +60,7 @@ package enum EndingCause: Int64, CaseIterable, RefusalNumber {
         case .sourceReturned: "\(node) can keep its replica after all"
         case .balancingSuspended:
             "balancing has to wait, and copies to the target have failed before"
+        case .nodeRestarted: "\(node) has started again"
         case .enoughReplicas: "\(place) has enough replicas again"
         }
     }

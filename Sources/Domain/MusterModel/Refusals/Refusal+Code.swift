@@ -84,6 +84,16 @@ extension Refusal.Code {
         case .notReported: Refusal.notReported
         case .permitEnded: Refusal.permitEnded
         case .wrongPermit: Refusal.noPermit
+        case .noSource: Refusal.noSource
+        case .ownData: Refusal.ownData
+        case .otherData: Refusal.otherData
+        case .outage: Refusal.outage
+        case .lastCopy: Refusal.lastCopy
+        case .excluded: Refusal.excluded
+        case .restored: Refusal.restored
+        case .raftReported: Refusal.raftReported
+        case .copyFailed: Refusal.copyFailed
+        case .onlyForRaft: Refusal.onlyForRaft
         }
     }
 }

@@ -66,6 +66,9 @@ package struct Refusal: Hashable, Sendable {
         case evidenceMissing, protectedQuorum, protectedCopy, vetoed, copiesPending
         // Permits
         case notReported, wrongPermit, permitEnded
+        // A list of members
+        case noSource, ownData, otherData, outage, lastCopy, excluded, restored, raftReported
+        case copyFailed, onlyForRaft
     }
 }
 

@@ -142,6 +142,11 @@ extension ClusterState {
         _modify { yield &fields.own.value.restoredAt }
     }
 
+    package var memberList: MemberList? {
+        get { fields.shared.value.memberList }
+        _modify { yield &fields.own.value.memberList }
+    }
+
     package var trail: Trail {
         get { fields.shared.value.trail }
         _modify { yield &fields.own.value.trail }

@@ -62,6 +62,8 @@ package struct ClusterState: Equatable, Sendable {
         var gapHandled = Timestamp.zero
         /// When the journal was last restored from a backup; nil if it never was.
         var restoredAt: Timestamp?
+        /// Nil unless the members follow from lifecycle events.
+        var memberList: MemberList?
         /// The newest decisions about the whole cluster.
         var trail = Trail()
     }
@@ -70,6 +72,12 @@ package struct ClusterState: Equatable, Sendable {
     package var lease: Duration { policy?.lease ?? Policy().lease }
     /// The wanted number of replicas of groups that ask for none; 0: one on every node.
     package var replicas: Int { Int(policy?.replicas ?? 0) }
+
+    /// Whether the members follow from lifecycle events, and not from Raft groups.
+    package var hasMemberList: Bool { fields.shared.value.memberList != nil }
+
+    /// Whether the silence of a node means anything.
+    package var expectsHeartbeats: Bool { !hasMemberList || policy?.expectsHeartbeats == true }
 
     /// How many requests are remembered.
     package static let requestsMax = 1024

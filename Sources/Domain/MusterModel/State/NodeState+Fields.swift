@@ -252,6 +252,11 @@ extension NodeState {
         _modify { yield &fields.own.value.onsets }
     }
 
+    package var listing: Listing {
+        get { fields.shared.value.listing ?? Listing() }
+        set { fields.own.value.listing = newValue == Listing() ? nil : newValue }
+    }
+
     @inlinable package var trail: Trail {
         get { fields.shared.value.trail }
         _modify { yield &fields.own.value.trail }

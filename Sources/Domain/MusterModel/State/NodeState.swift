@@ -97,6 +97,8 @@ package struct NodeState: Hashable, Sendable {
         @Boxed var inventory: Inventory?
         /// Nil if it has none of these conditions.
         @Boxed var onsets: NodeOnsets?
+        /// Its part in a `MemberList`; nil stands for the initial value.
+        @Boxed var listing: Listing?
         @usableFromInline var trail = Trail()
     }
 

@@ -10,6 +10,9 @@ public struct Identifier: Hashable, Comparable, Sendable, CustomStringConvertibl
         self.low = low
     }
 
+    /// The identity of an unknown disk or process.
+    package static let unknown = Identifier(high: 0, low: 0)
+
     /// The identifier of 32 hex digits in lower case; nil for any other text.
     public init?(hex text: String) {
         guard text.utf8.count == 32, let high = UInt64(text.prefix(16), radix: 16),

@@ -85,6 +85,13 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
         for index in allValues.indices { body(&allValues[index]) }
     }
 
+    /// Removes all pairs, and keeps their memory for the next ones.
+    @inlinable
+    public mutating func removeAllKeepingCapacity() {
+        allKeys.removeAll(keepingCapacity: true)
+        allValues.removeAll(keepingCapacity: true)
+    }
+
     /// Appends a pair whose key is greater than all others.
     ///
     /// - Returns: false without a change if the key is not greater than the last one.

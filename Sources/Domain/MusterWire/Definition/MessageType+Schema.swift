@@ -65,6 +65,7 @@ extension MessageType {
         var builder = SchemaBuilder(shapes)
         var message = InputMessage(.zero, content)
         message.visit(&builder)
+        if let short = ShortForm(of: content) { builder.allow(short) }
         return builder
     }
 }

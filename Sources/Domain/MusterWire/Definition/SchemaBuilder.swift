@@ -16,6 +16,7 @@ package struct SchemaBuilder: FieldVisitor {
         var about = ""
         var fields: [SchemaNode.Member] = []
         var required: [SchemaNode] = []
+        var dependencies: SchemaNode?
 
         mutating func add(_ name: StaticString, _ node: SchemaNode, isRequired: Bool) {
             fields.append(.init(name: "\(name)", value: node))
@@ -23,7 +24,8 @@ package struct SchemaBuilder: FieldVisitor {
         }
 
         var node: SchemaNode {
-            let object: SchemaNode = ["type": "object", "properties": .object(fields)]
+            var object: SchemaNode = ["type": "object", "properties": .object(fields)]
+            if let dependencies { object = object.with("dependentRequired", dependencies) }
             return (required.isEmpty ? object : object.with("required", .list(required)))
                 .described(about)
         }
@@ -43,6 +45,16 @@ package struct SchemaBuilder: FieldVisitor {
     /// The schema of the object.
     var node: SchemaNode {
         forms.count == 1 ? forms[0].node : ["anyOf": .list(forms.map(\.node))]
+    }
+
+    /// Makes the fields optional that only Raft clusters need.
+    mutating func allow(_ short: ShortForm) {
+        let names = short.fullMembers.map { "\($0)" }
+        forms[0].dependencies = short.markOfRaft.map {
+            ["\($0)": .list(names.map(SchemaNode.text))]
+        }
+        forms[0].required.removeAll(where: names.map(SchemaNode.text).contains)
+        forms[0].about += " A Raft cluster also requires \(names.joined(separator: ", "))."
     }
 
     private mutating func add(

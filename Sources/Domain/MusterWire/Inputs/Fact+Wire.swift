@@ -11,6 +11,7 @@ extension Fact: WireUnion {
         .synced(.zero, group: .zero, index: .zero),
         .syncFailed(.zero, group: .zero, reason: "", retryable: false), .commandSucceeded(.zero),
         .commandFailed(.zero, .zero), .commandOutcomeUnknown(.zero),
+        .lifecycle(LifecycleEvent(.nodeDown, of: .zero)),
     ])
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -36,6 +37,9 @@ extension Fact: WireUnion {
                 "An agent started a command and does not know its outcome. It does not repeat the command."
             )
             field.set(&self, to: .commandOutcomeUnknown(report))
+        case .lifecycle(var event):
+            try event.visit(&field)
+            field.set(&self, to: .lifecycle(event))
         }
     }
 
@@ -92,19 +96,22 @@ extension Fact: WireUnion {
             try field(&group)
             try field("source", &source, "The node from which it is copied.")
             field.set(&self, to: .syncStarted(identity, group: group, source: source))
-        case .synced(var identity, var group, var index):
+        case .synced(var identity, var group, var index, var command):
             try field.kind("muster.synced.v1", &identity, "The node has the data of a group.")
             try field(&group)
             try field("index", &index, "The last entry.")
-            field.set(&self, to: .synced(identity, group: group, index: index))
-        case .syncFailed(var identity, var group, var reason, var retryable):
+            try field("command", &command, since: 22, "The command that has ordered the copy.")
+            field.set(&self, to: .synced(identity, group: group, index: index, command: command))
+        case .syncFailed(var identity, var group, var reason, var retryable, var command):
             try field.kind("muster.syncFailed.v1", &identity, "The copy of a group has failed.")
             try field(&group)
             try field("reason", &reason, "The reason in the agent's words.")
             try field("retryable", &retryable, "Whether another attempt may succeed.")
+            try field("command", &command, since: 22, "The command that has ordered the copy.")
             field.set(
                 &self,
-                to: .syncFailed(identity, group: group, reason: reason, retryable: retryable))
+                to: .syncFailed(
+                    identity, group: group, reason: reason, retryable: retryable, command: command))
         default: preconditionFailure("not about a group: \(self)")
         }
     }
@@ -115,10 +122,11 @@ extension Fact {
     var node: NodeID {
         switch self {
         case .nodeUp(let up): up.identity.node
+        case .lifecycle(let event): event.node
         case .nodeStopping(let identity), .nodeLeaving(let identity, _),
             .nodeGroups(let identity, _, _), .groupDeleted(let identity, _, _),
             .syncStarted(let identity, _, _),
-            .synced(let identity, _, _), .syncFailed(let identity, _, _, _):
+            .synced(let identity, _, _, _), .syncFailed(let identity, _, _, _, _):
             identity.node
         case .nodeReportedDown(let opinion), .nodeReportedUp(let opinion): opinion.node
         case .groupObserved(let report): report.observer.node

@@ -4,6 +4,7 @@ extension Heartbeat: WireObject {
     package static var zero: Heartbeat { Heartbeat(identity: .zero, boot: .zero, copies: []) }
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        if isShort { return try visitShortForm(&field) }
         try field.kind(
             "muster.heartbeat.v1", &identity,
             "A node's sign of life, with the progress of its copies. Most heartbeats are not stored in the journal."
@@ -18,6 +19,13 @@ extension Heartbeat: WireObject {
             "Whether the sender answers the question in its record of the topic members. A permit then waits for the answer."
         )
         try field("answer", &answer, since: 6, "The answer to that question.")
+    }
+
+    private mutating func visitShortForm<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field(&identity.node)
+        try field("store", &identity.store, default: .unknown, "Its disk.")
+        try field("start", &identity.start, default: .zero, "Its incarnation.")
+        try field("copies", &copies, default: [], "The copy to the node in progress.")
     }
 }
 

@@ -8,8 +8,19 @@ extension InputMessage {
         guard let content = Content(zero: type, on: topic) else {
             throw value.invalid("messages of the type \(type.name) are no inputs")
         }
+        do {
+            try self.init(content, reading: value)
+        } catch {
+            guard let short = ShortForm(of: content),
+                short.isForm(of: try value.object())
+            else { throw error }
+            try self.init(short.zero, reading: value)
+        }
+    }
+
+    private init(_ zero: Content, reading value: JSONValue) throws(JSONReadError) {
         var object = try value.object()
-        self.init(.zero, content)
+        self.init(.zero, zero)
         try visit(&object)
         try object.finish()
     }

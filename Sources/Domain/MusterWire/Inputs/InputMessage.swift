@@ -30,6 +30,15 @@ package struct InputMessage: Hashable, Sendable {
 
     package var type: MessageType { content.type }
 
+    /// Whether only a cluster with a `MemberList` accepts it.
+    package var needsMemberList: Bool {
+        switch content {
+        case .fact(.lifecycle): true
+        case .heartbeat(let heartbeat): heartbeat.isShort
+        case .fact, .request, .report: false
+        }
+    }
+
     /// The record for the log, in binary mode.
     package func outgoing(_ origin: EventOrigin) -> OutgoingRecord {
         let event = CloudEvent(

@@ -13,6 +13,8 @@ package final class InputReader {
     package struct Incoming: Hashable, Sendable {
         package var message: InputMessage
         package var event: CloudEvent
+        /// Why a cluster without a `MemberList` refuses the message; nil if it does not.
+        package var objectionOfRaft: JSONReadError?
 
         /// The correlation of everything that follows from this input. It defaults to the id.
         package var correlation: String { event.correlation ?? event.id }
@@ -66,7 +68,10 @@ package final class InputReader {
         guard let type = MessageType(name: event.type), type.topics.contains(topic) else {
             throw wrongType(event, on: topic)
         }
-        return Incoming(message: try InputMessage(type, on: topic, reading: data), event: event)
+        let message = try InputMessage(type, on: topic, reading: data)
+        return Incoming(
+            message: message, event: event,
+            objectionOfRaft: try ShortForm.objection(to: message, data: data))
     }
 
     @inline(never)

@@ -65,15 +65,22 @@ extension Request.Action: WireUnion {
         .cancelMove(group: .zero), .holdUntilBack(node: .zero, lasting: Interval.lengthDefault),
         .holdUntilFinished(node: .zero, lasting: Interval.lengthDefault),
         .finish(node: .zero, settling: Permit.Finish.settlingDefault, needsBoot: false),
-        .readdress(node: .zero),
+        .readdress(node: .zero), .configure(.choosingMemberList),
     ])
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         switch self {
         case .configure(var patch):
-            field.kind(
-                "muster.configureRequested.v1",
-                "Change the cluster's policy. The first request turns automation on.")
+            if patch.concernsMemberList {
+                field.kind(
+                    "muster.memberListRequested.v1",
+                    "Change the cluster's policy, including membership, liveness or sync. Managers before 0.46 quarantine this type, whereas they would ignore those members in configureRequested."
+                )
+            } else {
+                field.kind(
+                    "muster.configureRequested.v1",
+                    "Change the cluster's policy. The first request turns automation on.")
+            }
             try field("policy", &patch, "The members to change.")
             field.set(&self, to: .configure(patch))
         case .add, .remove, .replace, .adopt, .forget: try visitMembers(&field)

@@ -132,7 +132,7 @@ extension Subject: WireUnion {
     package static let tag: StaticString? = "subject"
     package static let cases = JSONWords<Self>(cases: [
         .liveness, .removal(.zero), .change(.zero), .old(.step(.zero, .zero)), .blindness(nil),
-        .placement, .old(.move(.zero)), .seats(.zero), .request(.zero),
+        .placement, .old(.move(.zero)), .seats(.zero), .request(.zero), .announcements(.zero),
     ])
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -156,6 +156,10 @@ extension Subject: WireUnion {
             field.kind("request", "A request that waits for evidence.")
             try field("request", &id, "Its id.")
             field.set(&self, to: .request(id))
+        case .announcements(var version):
+            field.kind("announcements", "The announcements that the manager has published.")
+            try field("version", &version, "The version of the last one.")
+            field.set(&self, to: .announcements(version))
         case .old(var old):
             try old.visitCase(&field)
             field.set(&self, to: .old(old))

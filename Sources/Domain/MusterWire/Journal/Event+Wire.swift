@@ -19,7 +19,7 @@ extension Event: WireUnion {
         + RemovalEvent.all.map { .removal($0) } + ChangeEvent.all.map { .change($0) }
         + StepEvent.all.map { .step($0) } + CommandEvent.all.map { .command($0) }
         + ProposalEvent.all.map { .proposal($0) } + MoveEvent.all.map { .move($0) }
-        + SeatEvent.all.map { .seats($0) }
+        + SeatEvent.all.map { .seats($0) } + ListEvent.all.map(Event.list)
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         switch self {
@@ -34,6 +34,7 @@ extension Event: WireUnion {
         case .step(var event): try field.part(&self, &event) { .step($0) }
         case .command(var event): try field.part(&self, &event) { .command($0) }
         case .move(var event): try field.part(&self, &event) { .move($0) }
+        case .list(var event): try field.part(&self, &event) { .list($0) }
         case .old(var event): try field.part(&self, &event) { .old($0) }
         }
     }

@@ -30,6 +30,14 @@ extension Command: WireObject {
         try field(
             "risks", &risks, since: 6, default: .zero,
             "The objections of the engine's own check that the request has accepted.")
+        try field(
+            "version", &version, since: 22,
+            "Present if the command announces a change of a list of members: the new version of that list. Nobody has to carry it out or answer it."
+        )
+        try field(
+            "address", &address, since: 22, default: "",
+            "With membership from events: the address of the added node, or of the source of a copy."
+        )
     }
 }
 

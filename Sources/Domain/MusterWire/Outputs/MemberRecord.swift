@@ -42,6 +42,11 @@ package struct MemberRecord: Hashable, Sendable {
     package var isStopping = false
     /// The permits to stop it, the oldest first.
     package var permits: [KnownPermit] = []
+    /// The version of the `MemberList`; nil in a Raft cluster, like the next two.
+    package var version: MembershipVersion?
+    /// The version that has added the node; nil if it is no member.
+    package var memberSince: MembershipVersion?
+    package var isSynced: Bool?
 
     /// A group that the node is a member of, or whose data it has.
     package struct GroupEntry: Hashable, Sendable {
@@ -179,6 +184,16 @@ extension MemberRecord: WireObject {
             "stopping", &isStopping, since: 10, default: false,
             "Whether its current start has announced that it stops.")
         try field("permits", &permits, since: 20, default: [], "The permits to stop it.")
+        try field(
+            "version", &version, since: 22,
+            "With membership from events: the version of the list of members.")
+        try field(
+            "memberSince", &memberSince, since: 22,
+            "The version of that list that has added the node; absent if it is no member. It orders the members."
+        )
+        try field(
+            "synced", &isSynced, since: 22,
+            "With membership from events: whether the node is a member with the data.")
     }
 }
 

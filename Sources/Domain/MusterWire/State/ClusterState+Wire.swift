@@ -45,6 +45,11 @@ extension ClusterState: WireObject {
         try field("restoredAt", &restoredAt, since: 5, "When the journal was last restored.")
         try field(
             "waiting", &waiting, since: 6, default: [], "The requests that wait for evidence.")
+        var list = memberList
+        try field("memberList", &list, since: 22, "Present if the members follow from events.")
+        guard var list else { return }
+        field.set(&list.index, to: ListIndex(nodes))
+        memberList = list
     }
 }
 

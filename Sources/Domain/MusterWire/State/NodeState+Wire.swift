@@ -62,6 +62,8 @@ extension NodeState: WireKeyed, WireMapValue {
         try field(
             "endedHolds", &endedHolds.all, since: 21, default: [],
             "Its holds, permits and drains that have ended lately, oldest first.")
+        try field(
+            "listing", &listing, since: 22, default: .zero, "Its part in the list of members.")
     }
 
     private mutating func visitPermits<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {

@@ -11,7 +11,10 @@ extension Policy: WireObject {
         for member in Self.members {
             switch member.place {
             case .mode(let path): try field.setting(member, &self, path)
-            case .joinPolicy(let path): try field.setting(member, &self, path)
+            case .choice(.joinPolicy(let path)): try field.setting(member, &self, path)
+            case .choice(.membership(let path)): try field.setting(member, &self, path)
+            case .choice(.liveness(let path)): try field.setting(member, &self, path)
+            case .choice(.sync(let path)): try field.setting(member, &self, path)
             case .nodes(let path):
                 try field(member.name, keeping: &self[keyPath: path].distinct, member.meaning)
             case .count(let path): try field.setting(member, &self, path)
@@ -30,7 +33,12 @@ extension PolicyPatch: WireObject {
         for member in Policy.members {
             switch member.place {
             case .mode(let path): try field.setting(member, &self[dynamicMember: path])
-            case .joinPolicy(let path): try field.setting(member, &self[dynamicMember: path])
+            case .choice(.joinPolicy(let path)):
+                try field.setting(member, &self[dynamicMember: path])
+            case .choice(.membership(let path)):
+                try field.setting(member, &self[dynamicMember: path])
+            case .choice(.liveness(let path)): try field.setting(member, &self[dynamicMember: path])
+            case .choice(.sync(let path)): try field.setting(member, &self[dynamicMember: path])
             case .nodes(let path):
                 var nodes = self[dynamicMember: path]?.distinct
                 try field.setting(member, &nodes)

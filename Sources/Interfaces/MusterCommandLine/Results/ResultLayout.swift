@@ -7,6 +7,8 @@ package struct ResultLayout: Hashable, Sendable {
         package var path: ResultPath
         /// Whether only `-o wide` shows it.
         package var isWideOnly: Bool
+        /// Whether a table leaves it out if no row has a value.
+        package var needsValue = false
         /// The colours of words, as people see them.
         package let tones: [String: Tone]
         /// What people see instead of some words. Programs get the words.

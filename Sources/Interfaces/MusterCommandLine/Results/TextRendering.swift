@@ -86,7 +86,10 @@ package struct TextRendering: Sendable {
 
     /// The titles and the rows. Numbers are aligned to the right.
     func table(_ rows: [ResultValue], _ columns: [ResultLayout.Column]) -> String {
-        let all = columns.filter { isWide || !$0.isWideOnly }
+        let all = columns.filter { column in
+            (isWide || !column.isWideOnly)
+                && (!column.needsValue || rows.contains { $0[column.path] != nil })
+        }
         let cells = rows.map { row in all.map { column in shortened(row, column) } }
         let fit = TableFit(
             all.indices.map { index in

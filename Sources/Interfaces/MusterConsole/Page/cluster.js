@@ -43,7 +43,7 @@ export function cluster(name, context) {
         heading(name, 'now', null, health(state.health), h('ul.facts', null,
           h('li', null, h('b', null, `${state.up - (state.serversDown ?? 0)} of ${state.nodes - state.gone}`), ' nodes up'),
           state.serversDown > 0 && h('li', null, h('b', null, state.serversDown), state.serversDown === 1 ? ' server down' : ' servers down'),
-          h('li', null, h('b', null, state.groups), state.groups === 1 ? ' group' : ' groups'),
+          state.listVersion ? h('li', null, 'version ', h('b', null, state.listVersion)) : h('li', null, h('b', null, state.groups), state.groups === 1 ? ' group' : ' groups'),
           h('li', null, 'Muster ', h('b', null, state.activity)),
           h('li', null, 'decision ', h('b', null, state.seq), ', ', ago(state.at)), state.pausedUntil && h('li', null, 'automation is paused, ends ', until(state.pausedUntil)))),
         findings(data.status.findings),
@@ -51,8 +51,8 @@ export function cluster(name, context) {
           h('div.urgent', null,
             data.removals.length > 0 && h('section.sheet', {id: 'removals'}, h('h2', null, 'Removals'), removals(name, data.removals, {isAllowed: context.server.allowsRequests})),
             data.changes.length > 0 && h('section.sheet', null, h('h2', null, 'Changes under way'), changes(name, data.changes)),
-            !data.removals.length && !data.changes.length && h('section.sheet', null, h('p.empty', null, 'Nothing is being removed or changed.'))),
-          h('section.sheet.members', null, h('h2', null, 'Nodes and groups'), matrix(name, data.nodes, data.groups)),
+            !data.removals.length && !data.changes.length && !data.nodes.some(each => each.source) && h('section.sheet', null, h('p.empty', null, 'Nothing is being removed or changed.'))),
+          h('section.sheet.members', null, h('h2', null, state.listVersion ? 'Nodes' : 'Nodes and groups'), matrix(name, data.nodes, data.groups)),
           h('section.sheet.latest', null, h('h2', null, 'Latest decisions'), feed(decisions(data.log).slice(0, 12)))),
       ];
     },
@@ -76,7 +76,8 @@ export function node(name, id) {
     },
     render() {
       const facts = [
-        ['Status', [data.condition, data.conditionSince && [' since ', at(data.conditionSince)]]], ['Role', data.role],
+        ['Status', [data.condition, data.conditionSince && [' since ', at(data.conditionSince)]]], ['Role', data.roleLabel],
+        ['Added in', data.memberSince && `version ${data.memberSince}`], ['Copies from', data.source],
         ['Address', data.address], ['Zone', data.zone], ['Started', data.started && ago(data.started)], ['Start', data.start],
         ['Held until', data.heldUntil && at(data.heldUntil)], ['Disk', data.store && h('code', null, data.store)],
         ['Removed', data.tombstone && [removedBecause[data.tombstone.reason] ?? data.tombstone.reason, ', ', at(data.tombstone.at)]],
@@ -90,7 +91,7 @@ export function node(name, id) {
         h('div.split', null,
           h('div', null,
             h('section.sheet', null, h('h2', null, 'Identity'), h('table', null, h('tbody', null, facts.map(([key, value]) => h('tr', null, h('th', {scope: 'row'}, key), h('td', null, value)))))),
-            h('section.sheet', null, h('h2', null, 'Groups'), data.groups.length ? h('div.scroll', null, h('table', null,
+            data.synced === undefined && h('section.sheet', null, h('h2', null, 'Groups'), data.groups.length ? h('div.scroll', null, h('table', null,
               h('thead', null, h('tr', null, columns.map(text => h('th', {scope: 'col'}, text)))),
               h('tbody', null, data.groups.map(group => h('tr', null, h('th', {scope: 'row'}, group.group), h('td', null, group.leads ? 'leader' : group.role ?? '–'),
                 h('td', null, group.server ?? '–'), h('td', null, group.healthy === undefined ? '–' : group.healthy ? 'yes' : 'no'),

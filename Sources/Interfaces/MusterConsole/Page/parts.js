@@ -78,7 +78,7 @@ const columnsMax = 200;
 
 /** A table of the nodes and groups. `isPast`: a past state, for which the health of the members is unknown. */
 export function matrix(cluster, nodes, groups, isPast = false) {
-  if (!nodes.length) return h('p.empty', null, 'No nodes yet. They appear when their agents start.');
+  if (!nodes.length) return h('p.empty', null, 'No nodes yet. They appear when they or their agents report a start.');
   const rank = node => node.membership === 'removed' ? 1 : 0;
   const rows = nodes.toSorted((a, b) => rank(a) - rank(b) || names.compare(a.node, b.node));
   const missing = group => group.working ? group.voters.length - group.working.length : Number.MAX_SAFE_INTEGER;
@@ -88,6 +88,7 @@ export function matrix(cluster, nodes, groups, isPast = false) {
   const isWide = columns.length <= 6;
   const state = node => node.membership === 'removed' ? 'removed' : !isPast && node.statusLabel === 'down' ? 'down' : null;
   const more = [['Status', node => node.condition], ['Since', node => node.conditionSince && (isPast ? at : ago)(node.conditionSince)],
+    ['Added in', node => node.memberSince && `version ${node.memberSince}`], ['Copies from', node => node.source],
     ['Address', node => node.address], ['Zone', node => node.zone]].filter(([, value]) => isWide && rows.some(value));
   const row = node => h('tr', {'data-key': node.node, class: state(node)},
     h('th', {scope: 'row', title: node.address || null}, h('a', {href: view(cluster, 'node', node.node)}, node.node), h('small', null, describe(node))),
@@ -97,8 +98,8 @@ export function matrix(cluster, nodes, groups, isPast = false) {
   const foot = h('tr', null, h('th', {scope: 'row'}, isPast ? 'Voters' : 'Healthy voters'), columns.map(majority), more.length > 0 && h('td.more', {colspan: more.length}));
   return [
     h('div.scroll', {tabindex: '0', role: 'region', 'aria-label': 'Nodes and groups'},
-      h('table.matrix', {class: isWide ? 'roomy' : null}, h('thead', null, head), h('tbody', null, rows.map(row)), h('tfoot', null, foot))),
-    legend(isPast),
+      h('table.matrix', {class: isWide ? 'roomy' : null}, h('thead', null, head), h('tbody', null, rows.map(row)), groups.length > 0 && h('tfoot', null, foot))),
+    groups.length > 0 && legend(isPast),
     groups.length > columnsMax && h('p.quiet', null, `${columnsMax} of ${groups.length} groups are shown, the least healthy ones. `, h('a', {href: view(cluster, 'replicas')}, 'Replicas'), ' sums up all.'),
   ];
 }

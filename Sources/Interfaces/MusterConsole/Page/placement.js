@@ -29,6 +29,7 @@ export function placement(name) {
       data = fresh;
     },
     render() {
+      if (data.groups === 0) return [heading(name, 'replicas'), h('p.empty', null, 'This cluster has no groups, so Muster places no replicas.')];
       const most = Math.max(1, ...data.nodes.map(node => node.replicas));
       const nodes = data.nodes.toSorted((a, b) => names.compare(a.zone ?? '', b.zone ?? '') || names.compare(a.node, b.node));
       return [

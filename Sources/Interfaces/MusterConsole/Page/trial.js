@@ -12,6 +12,7 @@ const actions = {
   hold: ['Hold a node', ['node']], release: ['Release a node', ['node']], cancel: ['Cancel a removal or change', ['node']],
   extend: ['Postpone a removal', ['node']], retry: ['Retry a stalled change', ['node']], forget: ['Forget a node', ['node']],
 };
+const onlyForRaft = ['replace', 'promote', 'demote', 'transfer', 'drain'];
 /** The policies that each request can override: the flags of its command, from the description of the API. */
 let overrides = null;
 
@@ -45,7 +46,7 @@ export function trial(name, options, context) {
           outcome = error.result?.proofs ? error.result : {sentence: error.message, instead: error.advice, outcome: 'rejected', proofs: [], seen: [], events: []};
         }
       }
-      data = {nodes: nodes.nodes.map(node => node.node), groups: groups.groups.map(group => group.group), outcome};
+      data = {nodes: nodes.nodes.map(node => node.node), groups: groups.groups.map(group => group.group), outcome, isList: nodes.nodes.some(node => 'synced' in node)};
     },
     render() {
       const select = (key, text, values, empty) => h('label', null, text, h('select', {'data-do': 'set', 'data-key': key, name: key},
@@ -55,11 +56,11 @@ export function trial(name, options, context) {
       return [
         heading(name, 'try'),
         h('section.sheet', null, h('div.fields', null,
-          select('do', 'Change', Object.entries(actions).map(([key, [text]]) => [key, text])),
+          select('do', 'Change', Object.entries(actions).filter(([key]) => !data.isList || !onlyForRaft.includes(key)).map(([key, [text]]) => [key, text])),
           needs.includes('group') && select('group', 'Group', pairs(data.groups), 'choose …'),
           select('node', 'Node', pairs(data.nodes), 'choose …'),
           needs.includes('with') && select('with', 'With', pairs(data.nodes), 'any suitable node'),
-          overrides[word].map(({name, description}) => h('label.flag', null, h('input', {type: 'checkbox', 'data-do': 'flag', 'data-key': name, checked: options[name] === 'true'}), description)))),
+          overrides[word].filter(({name}) => !data.isList || ['held', 'risk-protected'].includes(name)).map(({name, description}) => h('label.flag', null, h('input', {type: 'checkbox', 'data-do': 'flag', 'data-key': name, checked: options[name] === 'true'}), description)))),
         data.outcome ? verdict(data.outcome) : h('p.empty', null, 'Choose a node to see the decision. No request is sent.'),
         findings(data.outcome?.findings ?? []),
         data.outcome?.outcome === 'possible' && context.server.allowsRequests && h('section.sheet', null, h('h2', null, 'Send the request'), h('div.fields', null,

@@ -67,7 +67,14 @@ extension Grant: Rights {
         var (message, event) = (incoming.message, incoming.event)
         guard let content = permitted(message) else {
             let about = (message.node.map { "\($0) of " } ?? "") + message.cluster.text
-            throw .forbidden("the \(owner) may not publish \(message.type.shortName) for \(about)")
+            let isWatcher =
+                owner.role == .observer && message.cluster == owner.cluster
+                && message.needsMemberList
+            throw .forbidden(
+                "the \(owner) may not publish \(message.type.shortName) for \(about)"
+                    + (isWatcher
+                        ? "; it may publish nodeDown, and nodeUp that says nothing about the disk"
+                        : ""))
         }
         message.content = content
         // Heartbeats are many, and do not enter the journal.
@@ -95,6 +102,10 @@ extension Grant: Rights {
         case .fact(.nodeReportedDown(var opinion)):
             opinion.observer = owner.name
             return owner.role == .observer ? .fact(.nodeReportedDown(opinion)) : nil
+        case .fact(.lifecycle(let event)) where owner.role == .observer:
+            // What a node says about its disk can lead to a copy over its data, so a watcher may not say it.
+            let isPlainStart = event.kind == .nodeUp && event.blank == nil && event.store == nil
+            return isPlainStart || event.kind == .nodeDown ? message.content : nil
         case .fact, .heartbeat, .report:
             let isOwn = owner.role == .node && message.node == NodeID(unchecked: owner.name.text)
             return isOwn ? message.content : nil

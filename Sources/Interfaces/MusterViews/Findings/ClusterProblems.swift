@@ -61,6 +61,7 @@ package struct ClusterProblems: Sendable {
         let what =
             switch subject {
             case .liveness, .blindness: "the liveness of the nodes"
+            case .announcements: "the published announcements"
             case .request(let id): "the request \(id.text)"
             case .removal(let node): "the removal of \(node.text)"
             case .change(let node): "the change of \(node.text)"
@@ -70,7 +71,7 @@ package struct ClusterProblems: Sendable {
             switch subject {
             case .removal(let node): state.nodes[node]?.removal?.due
             case .change(let node): state.changes[node]?.began ?? state.nodes[node]?.started
-            case .liveness, .blindness, .request, .placement, .seats, .old: nil
+            case .liveness, .blindness, .request, .placement, .seats, .announcements, .old: nil
             }
         return Problem(
             .decisionTooLarge,

@@ -348,11 +348,21 @@ extension FindingCode {
                 meaning: "No member has a group any more, but nobody has reported its deletion.",
                 risk: "the group can keep its nodes from stopping",
                 action: "If it was deleted, publish that with the command in the finding.")
+        case .listSuspended:
+            FindingGuide(
+                meaning:
+                    "The members follow from events, but Muster cannot trust its list: the log was restored from a backup, or a node reports a Raft group.",
+                risk: "the list of members does not change by itself",
+                action:
+                    "Follow the steps in the finding. `muster adopt --cluster NAME` then confirms the list."
+            )
         case .noServer:
             FindingGuide(
                 meaning: "Agents run, but no server has formed the cluster yet.",
                 risk: "the cluster serves no clients",
-                action: "Start the first server by hand. Muster never founds a cluster.")
+                action:
+                    "Start the first server by hand. Muster never founds a Raft group. For a service without Raft, run `muster configure --membership events --cluster NAME`."
+            )
         }
     }
 }

@@ -59,6 +59,7 @@ package struct NodeFindings {
     /// all agents, which cost far more to read than the state.
     package static func areLikely(in state: ClusterState) -> Bool {
         if !state.changes.isEmpty || !state.seats.all.isEmpty { return true }
+        if state.hasMemberList && state.nodes.hasValue({ $0.isCandidate }) { return true }
         return state.allNodes.contains { node in
             guard let known = state.nodes[node] else { return true }
             if state.tombstones[known.identity.store]?.reason == .external { return true }

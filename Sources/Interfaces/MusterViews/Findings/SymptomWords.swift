@@ -42,6 +42,7 @@ struct SymptomWords {
             case .copies(let condition): ProtectedGroupWords(context: self).wording(condition)
             case .work(let condition): WorkWords(context: self).wording(condition)
             case .cluster(let condition): ClusterWords(context: self).wording(condition)
+            case .list(let condition): ListWords(context: self).wording(condition)
             case .inferred(let cause): ClusterWords(context: self).wording(cause)
             case .foundInLog: Wording(symptom.code.guide.meaning)
             }

@@ -6,7 +6,7 @@ package struct ResultForm<Source>: Sendable {
     package struct Member: Sendable {
         fileprivate let field: ResultShape.Field
         fileprivate let display: ResultDisplay
-        fileprivate let column: ResultLayout.Column
+        fileprivate var column: ResultLayout.Column
         fileprivate let line: ResultLayout.BlockLine
         /// How the objects inside the value are displayed.
         fileprivate let inner: ResultDescription
@@ -85,6 +85,13 @@ package struct ResultForm<Source>: Sendable {
 
 extension ResultForm.Member {
     var name: String { field.name }
+
+    /// The same member, whose column is left out if no row has a value.
+    var unlessAllLackIt: Self {
+        var member = self
+        member.column.needsValue = true
+        return member
+    }
 
     /// - Parameters:
     ///   - title: in tables and pages; by default the words of the name.

@@ -52,6 +52,11 @@ extension Messages {
 
     /// What happens to the data that a removed node still has, if the request adds it again.
     package static func oldData(_ action: Request.Action, _ state: ClusterState) -> String? {
+        if state.hasMemberList, state.policy?.sync == .copy, case .add(let node, _, _, _) = action,
+            let known = state.nodes[node], !known.blank, !known.listing.isSynced
+        {
+            return "\(node.text) has data of its own; a copy from a member overwrites it"
+        }
         guard case .add(let node, _, _, _) = action, let known = state.nodes[node], !known.blank,
             let removal = state.tombstones[known.identity.store]
         else { return nil }
@@ -128,9 +133,15 @@ extension Messages {
 
     /// What to do while no server of the cluster runs.
     package static func firstServer(of state: ClusterState) -> String {
-        "no server runs yet: start the first server on one node so that it forms a new cluster "
+        let option = CommandText("configure", options: ["--membership", "events"], of: state.id)
+        let withoutRaft =
+            "if the service does not use Raft, `\(option)` lets its lifecycle events decide the members"
+        guard state.hasNoServer else { return "no node reports a Raft group; \(withoutRaft)" }
+        return
+            "no server runs yet: start the first server on one node so that it forms a new cluster "
             + "(etcd: `--initial-cluster-state new`); when its agent reports that it leads, add the "
             + "other nodes with `\(CommandText("add", "NODE", of: state.id))`"
+            + (state.hasNoRaftGroup ? "; \(withoutRaft)" : "")
     }
 }
 

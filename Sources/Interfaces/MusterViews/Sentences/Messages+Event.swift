@@ -21,6 +21,7 @@ extension Messages {
         case .step(let event): sentence(event)
         case .command(let event): sentence(event)
         case .move(let event): sentence(event)
+        case .list(let event): ListSentences.sentence(event)
         case .old(let event): event.sentence
         }
     }

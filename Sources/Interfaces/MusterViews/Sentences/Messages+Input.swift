@@ -8,6 +8,7 @@ extension Messages {
         case .nodeUp(let up): "\(up.identity.node.text) reports that it is up"
         case .nodeGroups(let who, _, let listed):
             "\(who.node.text) lists \(listed.difference)"
+        case .lifecycle(let event): ListSentences.sentence(event)
         case .nodeStopping(let who): "\(who.node.text) reports that it stops"
         case .nodeReportedDown(let opinion):
             "\(opinion.observer.text) reports that \(opinion.node.text) is down"
@@ -21,9 +22,9 @@ extension Messages {
             "\(who.node.text) reports that \(group.text) is deleted"
         case .syncStarted(let who, let group, let source):
             "\(who.node.text) is copying \(group.text) from \(source.text)"
-        case .synced(let who, let group, let index):
+        case .synced(let who, let group, let index, _):
             "\(who.node.text) has the data of \(group.text) up to entry \(index)"
-        case .syncFailed(let who, let group, let reason, _):
+        case .syncFailed(let who, let group, let reason, _, _):
             "\(who.node.text) could not copy \(group.text): \(reason)"
         case .commandSucceeded(let report):
             "\(report.executor.node.text) carried out command \(report.command)" + detail(report)

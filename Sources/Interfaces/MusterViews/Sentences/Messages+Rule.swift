@@ -12,6 +12,9 @@ extension Messages {
         let values = Values(policy: policy)
         let own: String? =
             switch event {
+            case .list,
+                _ where policy?.membership == .events:
+                ListSentences.rule(event, values)
             case .cluster(let event): rule(event, values)
             case .node(let event): rule(event, values)
             case .group(let event): rule(event)

@@ -62,6 +62,8 @@ package struct CausalStory {
     package init(of subject: Subject, in state: ClusterState, from entries: [HistoryEntry]) {
         var scope = StoryScope(subject, present: state)
         var episode = Episode()
+        let list: ListStory? =
+            if case .node(let node) = subject { ListStory(of: node, in: state) } else { nil }
         for entry in entries {
             scope.begin(entry)
             var happenings: [Happening] = []
@@ -69,14 +71,14 @@ package struct CausalStory {
                 if scope.includes(event, of: entry.decision) {
                     let narrator = Narrator(
                         decision: entry.decision, scope: scope, open: episode.open)
-                    happenings += narrator.happenings(event)
+                    happenings += list?.happenings(event, narrator) ?? narrator.happenings(event)
                 }
                 scope.note(event)
             }
             episode.add(happenings, of: entry)
         }
         lines = episode.lines(endingIn: state)
-        isAtRest = episode.open.isEmpty
+        isAtRest = episode.open.isEmpty && list == nil
     }
 
     /// Whether the story had ended before all these findings began, so that it explains none of them.

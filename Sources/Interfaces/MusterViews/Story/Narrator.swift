@@ -22,6 +22,7 @@ struct Narrator {
         case .command(let event): work.happenings(event)
         case .move(let event): work.happenings(event)
         case .old(let old): old.rule == nil ? [] : [verbatim(event)]
+        case .list: [verbatim(event)]
         case .seats: []
         }
     }

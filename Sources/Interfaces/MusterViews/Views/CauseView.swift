@@ -49,6 +49,7 @@ package struct CauseView {
         case .liveness: ("the times of the last heartbeats", nil)
         case .removal(let node): ("the removal deadline of \(node.text)", node)
         case .change(let node): ("the progress of the change of \(node.text)", node)
+        case .announcements: ("the log has acknowledged announcements", nil)
         case .placement: ("on which nodes the replicas are", nil)
         case .seats(let group):
             mover.map { ("the progress of the change of \($0.text) in \(group.text)", $0) }

@@ -36,12 +36,15 @@ package struct ClusterView: ResultObject {
         },
         .init("gone", "number of removed nodes that are not up", .wide) { view in
             view.state.nodes.count {
-                $0.value.liveness != .up && view.state.membership(of: $0.key) == .removed
+                !$0.value.countsAsUp && view.state.membership(of: $0.key) == .removed
             }
         },
+        .init("listVersion", "the version of the list of members; absent in a Raft cluster") {
+            $0.state.hasMemberList ? $0.state.membershipVersion : nil
+        }.unlessAllLackIt,
         .init("groups", "number of groups", minor: 1) { $0.state.groups.count },
         .init("changes", "number of changes in progress") {
-            $0.state.allChangeViews.count
+            $0.state.allChangeViews.count + $0.state.openCopies.count
         },
         .init("removals", "number of pending removals") {
             $0.state.nodes.values.count { $0.removal != nil }
@@ -67,7 +70,7 @@ package struct ClusterView: ResultObject {
 extension ClusterState {
     package var mode: ClusterView.Mode { policy == nil ? .standalone : .cluster }
 
-    fileprivate var agentsUpCount: Int { nodes.values.count { $0.liveness == .up } }
+    fileprivate var agentsUpCount: Int { nodes.values.count(where: \.countsAsUp) }
 
     /// Nil instead of 0.
     fileprivate var reportedServersDownCount: Int? {
@@ -79,6 +82,11 @@ extension ClusterState {
     package var allNodes: [NodeID] {
         Set(nodes.keys + nodesInGroups).sorted()
     }
+}
+
+extension NodeState {
+    /// Nobody reports the end of a node that has left a list of members.
+    fileprivate var countsAsUp: Bool { liveness == .up && !(leaving && listing.departure != nil) }
 }
 
 /// A cluster in the result of `status`.

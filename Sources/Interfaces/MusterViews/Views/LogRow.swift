@@ -19,7 +19,13 @@ package struct LogRow: ResultObject {
         let cause = CauseView(entry.decision, inputs)
         // Changes to the journal itself have no events, but belong to the history.
         let isChange = entry.decision.events.isEmpty && cause.managerWord != nil
-        let events: [Event?] = isChange ? [nil] : entry.decision.events
+        let events: [Event?] =
+            isChange
+            ? [nil]
+            : entry.decision.events.filter {
+                // Each lifecycle event has this beside its effect.
+                if case .list(.noted) = $0 { false } else { true }
+            }
         return events.map { LogRow(entry: entry, cause: cause, event: $0) }
     }
 

@@ -49,10 +49,12 @@ package struct NodeView: ResultObject {
 
     /// All nodes, in order, with their findings if the snapshot has evidence.
     package static func all(_ snapshot: ClusterSnapshot, _ heard: HeardGroups?) -> [NodeView] {
-        let (findings, removals) = (NodeFindings(snapshot), RemovalView.all(snapshot))
+        let findings = NodeFindings(snapshot)
+        let removals = Dictionary(
+            uniqueKeysWithValues: RemovalView.all(snapshot).map { ($0.node, $0) })
         return snapshot.state.allNodes.compactMap { node in
             var view = NodeView(snapshot.state, node, heard, findings: findings)
-            view?.removal = removals.first { $0.node == node }
+            view?.removal = removals[node]
             return view
         }
     }
@@ -77,6 +79,7 @@ package struct NodeView: ResultObject {
     /// An agent that runs does not make its node work.
     private var condition: (label: String, since: Timestamp?) {
         if statusLabel == "up" {
+            if node.listing.isMember && !node.listing.isSynced { return ("no data", nil) }
             if let loss = findings.first(where: { $0.cause.code == .diskLost }), node.blank {
                 return ("no data", loss.cause.since)
             }
@@ -122,7 +125,24 @@ package struct NodeView: ResultObject {
         ) {
             $0.ifHeard($0.record.livenessSince)
         },
-        .init("role", "the intended role of the node", minor: 3) { $0.record.role },
+        .init("role", "the intended role of the node", .hidden) { $0.record.role },
+        .init(
+            "roleLabel", "the same for people; a list of members has no voters", title: "role",
+            minor: 3
+        ) {
+            $0.state.hasMemberList && $0.record.role == .voter ? nil : $0.record.role
+        }.unlessAllLackIt,
+        .init(
+            "memberSince", "the version of the list of members that has added the node",
+            title: "added in"
+        ) { $0.record.memberSince }.unlessAllLackIt,
+        .init("synced", "whether the node is in a list of members, and has the data", .wide) {
+            $0.record.isSynced
+        }.unlessAllLackIt,
+        .init(
+            "source", "the member of that list from which the node copies the data",
+            title: "copies from"
+        ) { $0.node.listing.source }.unlessAllLackIt,
         .init(
             "standing",
             "the groups of the node; * marks a leader, and a role is added if it is not voter",
@@ -175,10 +195,10 @@ package struct NodeView: ResultObject {
             $0.record.store == .unknown ? nil : $0.record.store
         },
         .init("start", "number of process starts on that disk", .wide) {
-            $0.ifHeard($0.record.start)
+            $0.state.hasMemberList ? $0.node.identity.statedStart : $0.ifHeard($0.record.start)
         },
         .init("boot", "the identity of the node's process", .wide, title: "process") {
-            $0.ifHeard($0.node.boot)
+            $0.state.hasMemberList ? nil : $0.ifHeard($0.node.boot)
         },
         .init("address", "the address of the node", .wide) { $0.record.address.unlessEmpty },
         .init("zone", "the failure domain of the node", .wide) { $0.record.zone.unlessEmpty },
@@ -217,11 +237,6 @@ extension NodeState {
             at: .zero)
         liveness = .unknown
     }
-}
-
-extension Identifier {
-    /// The identity of an unknown disk or process.
-    package static let unknown = Identifier(high: 0, low: 0)
 }
 
 /// A node's part in one of its groups.

@@ -14,6 +14,8 @@ struct PublisherReview {
 
     var mistakes: [PublisherMistake] {
         guard let known = state.nodes[node] else { return unannounced }
+        // The journal of a list of members says why an event had no effect.
+        if state.hasMemberList { return [] }
         let groups = Set(
             state.groups(of: node) + evidence.groups.keys.filter { ownReport($0) != nil })
         let ofGroups = groups.sorted().lazy.map { mistakes(in: $0, known) }.filter { !$0.isEmpty }

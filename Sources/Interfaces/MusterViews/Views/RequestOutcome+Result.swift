@@ -21,7 +21,9 @@ extension RequestOutcome {
     }
 
     package var sentence: String {
-        let what = Messages.asked(in: request)
+        let what =
+            policy?.membership == .events
+            ? ListSentences.asked(request.action) : Messages.asked(in: request)
         let why = refusal.map { " (\($0.code.rawValue)): \($0.sentence)" } ?? ""
         return switch word {
         case .possible: "\(what): possible\(already); nothing was changed"

@@ -137,8 +137,11 @@ package struct RequestOutcome: ResultObject {
         if let refusal {
             background =
                 switch refusal.code {
-                case .noLeader where state.hasNoServer: Messages.firstServer(of: state)
+                case .noLeader where state.hasNoServer || state.hasNoRaftGroup:
+                    Messages.firstServer(of: state)
                 case .unknownNode: Messages.nearNode(refusal, state)
+                case .otherData where request.action.node.flatMap { state.nodes[$0]?.blank } == true:
+                    "the node has not said that it has data; if it has, first publish node-up with --has-data"
                 case .alreadyMember
                 where request.action.node.map { .replace(node: $0, with: $0) } == request.action:
                     "a node replaces itself only after its agent has reported a stopped server or a lost disk, which takes some seconds"
@@ -218,7 +221,8 @@ package struct RequestOutcome: ResultObject {
         switch event {
         case .request(.accepted(request.id, _)), .request(.rejected(request.id, _, _)),
             .request(.completed(request.id, _)), .request(.waits), .request(.waitEnded),
-            .command(.observationAsked):
+            .command(.observationAsked), .list(.noted), .list(.joinRequested),
+            .list(.joinAbandoned):
             true
         default: false
         }

@@ -110,6 +110,7 @@ private struct StateProperties {
         add(.node, name, "membership", record.membership.rawValue)
         add(.node, name, "status", record.liveness.rawValue)
         add(.node, name, "start", record.start.description)
+        if let isSynced = record.isSynced { add(.node, name, "synced", isSynced ? "yes" : "no") }
         if isBrief {
             add(.node, name, "groups", Messages.standing(record).joined(separator: " "))
         } else {

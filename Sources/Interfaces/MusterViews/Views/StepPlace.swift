@@ -20,7 +20,7 @@ extension Decision {
         case .change(let node): StepPlace(node, nil)
         case .seats(let group): events.first?.subject.node.map { StepPlace($0, group) }
         case .old(let old): old.node.map { StepPlace($0, old.group) }
-        case .liveness, .removal, .blindness, .placement, .request: nil
+        case .liveness, .removal, .blindness, .placement, .announcements, .request: nil
         }
     }
 }

@@ -164,6 +164,7 @@ private struct WhyPage: ResultObject {
 
     private func fate(of node: NodeID, unlessRemoved condition: String) -> String {
         let entries = chain.decisions.map(\.entry)
+        if let list = ListStory(of: node, in: state) { return list.summary(entries) }
         let fate = WhyRemoved(node: node, state: state, entries: entries).sentence ?? condition
         // The sentence of this finding names the copies already.
         if condition != headline, findings?.first?.cause.code == .lastCopyMissing { return fate }

@@ -77,6 +77,7 @@ struct WhyDecision: ResultObject {
     /// Whether an event about another node is like the events about the requested one. Nodes often
     /// fall silent and return together.
     private func repeats(_ event: Event) -> Bool {
+        if case .list(.noted) = event { return true }
         guard let node, let subject = event.subject.node, subject != node else { return false }
         switch event {
         case .node(.suspected), .node(.down), .node(.returned), .node(.matchNoted),

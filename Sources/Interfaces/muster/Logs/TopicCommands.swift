@@ -11,7 +11,10 @@ import MusterViews
 enum TopicCommands {
     static let command = Command(
         "topics", "list, describe, check and create the topics of a log",
-        commands: [list, describe, check, create])
+        commands: [
+            list, describe, check, create, PublishedRecordCommands.commands,
+            PublishedRecordCommands.members,
+        ])
 
     private static let topics = Command.Result.list(
         "topics", of: TopicView.self, "the topics", name: "topic", empty: "no topics")

@@ -138,12 +138,13 @@ extension PublishCommands {
             group,
             CommandOption(
                 "index", value: "INDEX", .natural, "the index of the last entry", default: "0"),
-        ]
+            id,
+        ], short: MessageForms.lifecycle(.synced)
     ) { call in
         .fact(
             .synced(
                 try identity(call), group: try required(call, group),
-                index: call.count(option: "index") ?? LogIndex(0)))
+                index: call.count(option: "index") ?? LogIndex(0), command: try commandID(call)))
     }
 
     private static let syncFailed = fact(
@@ -152,12 +153,14 @@ extension PublishCommands {
         options: [
             group, reason,
             CommandOption(flag: "retryable", summary: "the same copy may succeed later"),
-        ]
+            id,
+        ], short: MessageForms.lifecycle(.syncFailed)
     ) { call in
         .fact(
             .syncFailed(
                 try identity(call), group: try required(call, group),
-                reason: call.text("reason") ?? "", retryable: call.flag("retryable")))
+                reason: call.text("reason") ?? "", retryable: call.flag("retryable"),
+                command: try commandID(call)))
     }
 }
 
@@ -171,14 +174,20 @@ extension PublishCommands {
         "detail", value: "TEXT", .text, "details from the agent")
     private static let reportOptions = [id, detail]
 
-    private static func report(_ call: Invocation) throws -> CommandReport {
-        guard let text = call.text(id.name) else { throw missing(id) }
+    /// Nil if the option is not given.
+    static func commandID(_ call: Invocation) throws -> CommandID? {
+        guard let text = call.text(id.name) else { return nil }
         guard let command = CommandID(text: text) else {
             let cluster: ClusterID? = try call.name(option: CommonOptions.cluster.name)
             throw CommandError.usage(
                 "--command needs SEQ:INDEX:PREFIX such as 41:0:0123456789abcdef, not \"\(text)\"",
                 advice: "`\(CommandText("commands", of: cluster).description)` lists the ids")
         }
+        return command
+    }
+
+    private static func report(_ call: Invocation) throws -> CommandReport {
+        guard let command = try commandID(call) else { throw missing(id) }
         return CommandReport(
             command: command, executor: try identity(call), detail: call.text("detail") ?? "")
     }

@@ -5,7 +5,9 @@ import MusterWire
 
 /// Facts from nodes and observers.
 extension PublishCommands {
-    static let aboutNodes = [up, groups, stopping, leaving, reportedDown, reportedUp, heartbeat]
+    static let aboutNodes = [
+        up, down, groups, stopping, leaving, reportedDown, reportedUp, heartbeat,
+    ]
 
     private static let up = fact(
         "node-up", "report that a process of a node has started",
@@ -14,6 +16,9 @@ extension PublishCommands {
             boot, role,
             CommandOption(flag: "blank", summary: "the disk contains no data of any group"),
             CommandOption(
+                flag: "has-data",
+                summary: "the disk contains data, which no copy may overwrite without a request"),
+            CommandOption(
                 "engine", value: "ID", .text,
                 "the cluster id of the engine, from the data on the disk"),
             CommandOption(
@@ -21,7 +26,7 @@ extension PublishCommands {
                 "number of recoveries of the cluster from a backup", default: "0"),
             CommandOption("address", value: "ADDRESS", .text, "the address of the node"),
             zone, groupsVersion, groupOption,
-        ]
+        ], short: MessageForms.lifecycle(.nodeUp)
     ) { call in
         let engine = call.text("engine").map {
             EngineIdentity(cluster: $0, recoveryEpoch: UInt64(call.number("recovery-epoch") ?? 0))
@@ -30,10 +35,30 @@ extension PublishCommands {
             .nodeUp(
                 NodeUp(
                     identity: try identity(call), boot: try boot(call), role: role(call),
-                    blank: call.flag("blank"), engine: engine,
+                    blank: try blank(call) ?? false, engine: engine,
                     address: call.text("address") ?? "", zone: call.text("zone") ?? "",
                     groupsVersion: UInt64(call.number("groups-version") ?? 1),
                     groups: try groups(call))))
+    }
+
+    /// Nil if the options do not say.
+    static func blank(_ call: Invocation) throws -> Bool? {
+        let (isBlank, hasData) = (call.flag("blank"), call.flag("has-data"))
+        if isBlank && hasData {
+            throw CommandError.usage("--blank and --has-data contradict each other")
+        }
+        return isBlank || hasData ? isBlank : nil
+    }
+
+    private static let down = fact(
+        "node-down", "report that a node is down, in a cluster whose members follow from events",
+        discussion: "A member is removed after the removal delay, unless it is up again.",
+        example: ("-m \"no ping\"", "report that n1 is down"), options: [reason],
+        short: MessageForms.lifecycle(.nodeDown)
+    ) { _ in
+        throw CommandError.usage(
+            "the members of this cluster do not follow from events",
+            advice: "a Raft cluster takes node-stopping and node-reported-down")
     }
 
     static let role = CommandOption(
@@ -117,7 +142,8 @@ extension PublishCommands {
 
     private static let leaving = fact(
         "node-leaving", "report that a node intends to leave the cluster permanently",
-        example: ("-m retired", "report that n1 leaves permanently"), options: [reason]
+        example: ("-m retired", "report that n1 leaves permanently"), options: [reason],
+        short: MessageForms.lifecycle(.nodeLeaving)
     ) { call in
         .fact(.nodeLeaving(try identity(call), reason: call.text("reason") ?? ""))
     }
@@ -152,17 +178,19 @@ extension PublishCommands {
             CommandOption(
                 "copy", value: "FIELDS", .text, "a copy in progress: group=NAME,bytes=N,of=N",
                 repeats: true),
-        ]
+        ], short: MessageForms.heartbeat
     ) { call in
+        .heartbeat(
+            Heartbeat(identity: try identity(call), boot: try boot(call), copies: try copies(call)))
+    }
+
+    static func copies(_ call: Invocation) throws -> [CopyProgress] {
         let copies = try call.texts("copy").map { text in
             let fields = try OptionFields(text, option: "copy", keys: ["group", "bytes", "of"])
             return CopyProgress(
                 group: try call.name(try fields.required("group"), "group"),
                 bytes: try fields.count("bytes") ?? 0, bytesTotal: try fields.count("of"))
         }
-        return .heartbeat(
-            Heartbeat(
-                identity: try identity(call), boot: try boot(call),
-                copies: copies.sorted { $0.group < $1.group }))
+        return copies.sorted { $0.group < $1.group }
     }
 }

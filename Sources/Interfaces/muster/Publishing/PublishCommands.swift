@@ -15,15 +15,18 @@ enum PublishCommands {
         "publish", "publish facts about nodes, groups and commands",
         commands: [PublishLines.command] + aboutNodes + aboutGroups + aboutCommands)
 
+    typealias Content = @Sendable (Invocation) throws -> InputMessage.Content
+
     /// A command that publishes one message about a node.
     ///
     /// - Parameters:
     ///   - isObserved: whether the sender is an observer, which does not know the node's disk.
     ///   - example: without the options that name the node.
+    ///   - short: the message for a cluster whose members follow from events; nil if it has only one form.
     static func fact(
         _ name: String, _ summary: String, isObserved: Bool = false, discussion: String = "",
         example: (options: String, summary: String), options: [CommandOption] = [],
-        _ content: @escaping @Sendable (Invocation) throws -> InputMessage.Content
+        short: Content? = nil, _ content: @escaping Content
     ) -> Command {
         let words = [
             "publish \(name) --cluster orders --node n1",
@@ -34,27 +37,28 @@ enum PublishCommands {
             name, summary, discussion: discussion, examples: [.init(line, example.summary)],
             options: (isObserved ? [node] : identity) + options + event,
             exitCodes: [.notPermitted], result: .page(PublishedMessage.self, name: "id")
-        ) { call in try await publish(call, try content(call)) }
+        ) { call in try await publish(call, MessageForms(call, full: content, short: short)) }
     }
 
     private static func publish(
-        _ call: Invocation, _ content: InputMessage.Content
+        _ call: Invocation, _ forms: MessageForms
     ) async throws -> ExitCode {
         guard let cluster: ClusterID = try call.name(option: CommonOptions.cluster.name) else {
             throw CommandError.usage(
                 "--cluster is missing",
                 advice: "name the cluster of the fact with --cluster or MUSTER_CLUSTER")
         }
-        let message = InputMessage(cluster, content)
         let id = call.text("event-id") ?? "cli-\(Identifier(high: .random(in: 0...(.max)), low: 0))"
-        let record = message.outgoing(
-            EventOrigin(
-                id: id, source: call.text("source") ?? "/muster/cli",
-                time: Timestamp(milliseconds: call.context.now()),
-                correlation: call.text("correlation"), causation: call.text("causation")))
-        try check(record)
+        let origin = EventOrigin(
+            id: id, source: call.text("source") ?? "/muster/cli",
+            time: Timestamp(milliseconds: call.context.now()),
+            correlation: call.text("correlation"), causation: call.text("causation"))
+        try check(InputMessage(cluster, forms.longest).outgoing(origin))
         return try await call.withExistingLog { log in
-            try await ClusterNames.check(cluster, call, log)
+            let names = try await ClusterNames.check(cluster, call, log)
+            let content = try await forms.content(for: cluster, names, log)
+            let message = InputMessage(cluster, content)
+            let record = message.outgoing(origin)
             let publisher = try await Publisher(log)
             let partition = try await publisher.partition(record.topic, of: cluster)
             let (position, appended) = try await log.append(record, to: partition.partition)
@@ -62,7 +66,9 @@ enum PublishCommands {
                 PublishedMessage(
                     id: id, type: message.type, cluster: cluster, position: position,
                     appended: appended))
-            if case .fact(.nodeStopping(let identity)) = content {
+            if case .fact(.nodeStopping(let identity)) = content,
+                names.hasMemberList(cluster) != true
+            {
                 try await advise(onStopOf: identity.node, in: cluster, at: appended, call, log)
             }
             return .ok
@@ -127,7 +133,9 @@ private struct PublishedMessage: ResultObject {
 extension PublishCommands {
     static let node = CommandOption("node", "n", value: "NODE", .text, "the name of the node")
     static let store = CommandOption(
-        "store", value: "DISK", .text, "the identity of the node's disk: 32 hex digits")
+        "store", value: "DISK", .text,
+        "the identity of the node's disk: 32 hex digits; optional if the members follow from events"
+    )
     static let start = CommandOption(
         "start", value: "NUMBER", .natural,
         "number of process starts on that disk", default: "1")

@@ -138,6 +138,9 @@ enum PublishLines {
                     sentence: "the name \(name.text) begins or ends with a space",
                     pointer: "/data/cluster")
             }
+            if let objection = incoming.objectionOfRaft, names?.hasMemberList(cluster) == false {
+                throw objection
+            }
             // The size limit includes the key.
             _ = try inputs.read(
                 topic, key: Array(cluster.text.utf8), headers: Self.headers, value: line)

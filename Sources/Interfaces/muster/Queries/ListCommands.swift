@@ -1,6 +1,8 @@
 import MusterCommandLine
+import MusterCore
 import MusterModel
 import MusterReading
+import MusterRuntime
 import MusterState
 import MusterViews
 import MusterWire
@@ -100,7 +102,14 @@ enum ListCommands {
             "changes", of: CurrentChangeView.self, "the changes, by node", name: "node",
             empty: "no changes in progress")
     ) { call in
-        try await Watching.list(call) { CurrentChangeView.all($0) }
+        try await Watching.list(call) { snapshot in
+            let copies = snapshot.state.openCopies.count
+            if copies > 0 {
+                let command = CommandText("commands", of: snapshot.state.id)
+                call.output.note("`\(command)` lists \(counted(copies, "open copy command"))")
+            }
+            return CurrentChangeView.all(snapshot)
+        }
     }
 
     static let removals = Command(
@@ -164,15 +173,21 @@ enum ListCommands {
     ) { call in
         try await Query.run(call) { query in
             let state = try query.cluster()
-            let all = state.allChangeViews.flatMap { change in
-                GroupStep.all(of: change).compactMap { each in
-                    each.step.outstanding.map {
-                        OutstandingCommand(
-                            cluster: state.id, change: change.kind, step: each.step, outstanding: $0
-                        )
+            let copies = state.openCopies.map {
+                OutstandingCommand(cluster: state.id, change: .join, step: nil, outstanding: $0)
+            }
+            let all =
+                copies
+                + state.allChangeViews.flatMap { change in
+                    GroupStep.all(of: change).compactMap { each in
+                        each.step.outstanding.map {
+                            OutstandingCommand(
+                                cluster: state.id, change: change.kind, step: each.step,
+                                outstanding: $0
+                            )
+                        }
                     }
                 }
-            }
             try call.show(list: all.sorted { $0.outstanding.id < $1.outstanding.id })
             return .ok
         }
@@ -205,11 +220,12 @@ private struct OutstandingCommand: ResultObject {
 
     let cluster: ClusterID
     let change: Change.Kind
-    let step: Step
+    /// Nil for a copy in a list of members.
+    let step: Step?
     let outstanding: IssuedCommand
 
     private var progress: Progress {
-        if case .inDoubt = step.phase { return .inDoubt }
+        if case .inDoubt = step?.phase { return .inDoubt }
         return outstanding.succeeded == nil ? .issued : .reported
     }
 

@@ -95,6 +95,7 @@ private struct NodePage: ResultObject {
 
     /// The time from which the node may lead and be promoted; nil if it may already.
     private var trusted: Timestamp? {
+        if snapshot.state.hasMemberList { return nil }
         let delay = (snapshot.state.policy ?? Policy()).trustDelay
         return view.node.returned.map { $0 + delay }.flatMap { $0 > snapshot.now ? $0 : nil }
     }

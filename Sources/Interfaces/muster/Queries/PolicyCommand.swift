@@ -38,8 +38,12 @@ extension Policy: ResultObject {
             switch member.place {
             case .mode(let path):
                 return .init(name, summary, title: name) { $0[keyPath: path].rawValue }
-            case .joinPolicy(let path):
+            case .choice(.joinPolicy(let path)):
                 return .init(name, summary, title: name) { $0[keyPath: path].rawValue }
+            case .choice(let choice):
+                return .init(name, summary, title: name) { policy -> String? in
+                    policy.membership == .events ? choice.words.value(policy) : nil
+                }
             case .nodes(let path):
                 return .init(name, summary, title: name) { policy -> [NodeID]? in
                     policy[keyPath: path].isEmpty ? nil : policy[keyPath: path]

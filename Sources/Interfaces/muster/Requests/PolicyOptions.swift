@@ -49,8 +49,7 @@ enum PolicyOptions {
             case .mode(let path):
                 let mode = values(name, automation.name).last
                 patch[dynamicMember: path] = mode.flatMap(Policy.Mode.init(rawValue:))
-            case .joinPolicy(let path):
-                patch[dynamicMember: path] = text.flatMap(Policy.JoinPolicy.init(rawValue:))
+            case .choice(let choice): choice.words.set(text, &patch)
             case .count(let path):
                 patch[dynamicMember: path] = text.flatMap { Int64($0) }.map { UInt32(clamping: $0) }
             case .length(let path):
@@ -86,9 +85,8 @@ enum PolicyOptions {
         return switch member.place {
         case .mode:
             CommandOption(name, value: "MODE", .word(Policy.Mode.allCases.map(\.rawValue)), summary)
-        case .joinPolicy:
-            CommandOption(
-                name, value: "WORD", .word(Policy.JoinPolicy.allCases.map(\.rawValue)), summary)
+        case .choice(let choice):
+            CommandOption(name, value: "WORD", .word(choice.words.all), summary)
         case .nodes:
             CommandOption(
                 name, value: "NODE", .text, summary + "; replaces the current list", repeats: true)

@@ -295,6 +295,9 @@ enum RequestCommands {
             after a restored backup. If the node's server leads a separate group with a known name, \
             that group takes the place of the known one. If a group has no majority because \
             the node has lost entries, the node counts again once it has caught up.
+
+            If the members follow from events, the command confirms their list after a restore. With \
+            --identity-of, it makes that node a member with the data that it has.
             """,
         examples: [
             .init("adopt --reason \"shrunk by hand\"", "accept the current sizes of the groups"),
@@ -307,6 +310,7 @@ enum RequestCommands {
             CommandOption(
                 "identity-of", value: "NODE", .listed(by: ["nodes"]),
                 "the node whose data contains the identity of the cluster"), RequestOptions.held,
+            RequestOptions.protected,
         ]
     ) { call in
         [.adopt(node: try call.name(option: "identity-of"))]

@@ -197,7 +197,8 @@ enum AgentCommand {
         _ call: Invocation
     ) async throws {
         guard let owner = try await (log as? RemoteLog)?.owner() else {
-            return try await ClusterNames.check(cluster, call, log)
+            try await ClusterNames.check(cluster, call, log)
+            return
         }
         let name = node.map { Principal(unchecked: $0.text) } ?? owner.name
         let wanted = CredentialOwner(role, name, of: cluster)

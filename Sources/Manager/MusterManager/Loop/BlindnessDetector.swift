@@ -37,9 +37,11 @@ package struct BlindnessDetector: Sendable {
 
         mutating func add(_ state: ClusterState, _ evidence: Evidence, at time: Timestamp) {
             if state.blind != nil { isBlindnessRecorded = true }
-            guard let lease = state.policy?.lease else { return }
-            let counts = state.nodes.countServedAndSilentNodes(evidence, lease: lease, at: time)
+            guard let lease = state.policy?.lease, state.expectsHeartbeats else { return }
             leases.append(lease)
+            // Workers may die by the hundred. That must not keep a Raft cluster from being repaired.
+            if state.hasMemberList { return }
+            let counts = state.nodes.countServedAndSilentNodes(evidence, lease: lease, at: time)
             nodeCount += counts.served
             newlySilentCount += counts.silent
         }
@@ -75,6 +77,7 @@ package struct BlindnessDetector: Sendable {
     package func subject(for state: ClusterState, now: Duration) -> Subject? {
         guard let lease = state.policy?.lease else { return nil }
         let isRecorded = state.blind != nil
+        guard state.expectsHeartbeats else { return isRecorded ? .blindness(nil) : nil }
         if let blindness { return isRecorded ? nil : .blindness(blindness) }
         return isRecorded && now - lastBlindAt >= lease ? .blindness(nil) : nil
     }

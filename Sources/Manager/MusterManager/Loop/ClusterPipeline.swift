@@ -12,6 +12,8 @@ struct ClusterPipeline: Sendable {
     var collector = EvidenceCollector()
     var schedule = EvaluationSchedule()
     var subjectsReportedAsOversized: Set<Subject> = []
+    /// The version of a `MemberList` whose publication the next evaluation records; nil if there is none.
+    var announcedVersion: MembershipVersion?
 
     /// Whether only a new input or the clock can give this cluster something to do.
     var isIdle: Bool { ledger.queue.isEmpty && !window.isResetting && !schedule.isRequested }
@@ -54,6 +56,7 @@ struct ClusterPipeline: Sendable {
     private func mayLeadToDecision(heartbeatOf identity: NodeIdentity, _ state: ClusterState)
         -> Bool
     {
+        if state.hasMemberList { return state.expectsHeartbeats && !state.nodes.isUp(identity) }
         if !window.inFlight.isEmpty || state.freeze != nil || !state.changes.isEmpty { return true }
         if !state.waiting.isEmpty || state.nodes.look(identity.node, { $0.hasPermit }) == true {
             return true

@@ -60,6 +60,12 @@ package struct EvaluationSchedule: Sendable {
 
     mutating func cancelRequest() { request = .nothing }
 
+    /// Requests what a fact can affect in a cluster with a `MemberList`, which has no groups.
+    mutating func requestEvaluationOfList() {
+        headWithIdleGroups = nil
+        if !isRequested { request = .groups([]) }
+    }
+
     mutating func requestEvaluation(ofGroupsIn report: GroupsReport) {
         var known: [GroupID] = []
         switch request {

@@ -61,6 +61,8 @@ package struct EvidenceCollector: Sendable {
     /// - Returns: whether the cluster must be evaluated even if the fact gives no decision.
     package mutating func add(_ fact: Fact, _ heard: Evidence.Heard, _ state: ClusterState) -> Bool
     {
+        // The facts of a list of members are all in its state.
+        if state.hasMemberList { return false }
         switch fact {
         case .nodeUp(let up):
             deferredAnnouncements.append((up, heard))
@@ -117,7 +119,7 @@ package struct EvidenceCollector: Sendable {
 
     /// Finds the nodes that count as up, but have no heartbeat in the history read so far.
     package mutating func updateNodesToSearch(_ state: ClusterState, at time: Timestamp?) {
-        guard let time else { return endSearch() }
+        guard let time, state.expectsHeartbeats else { return endSearch() }
         let since = time - state.lease
         nodesToSearch = state.nodes.compactMap { [evidence] node, known in
             let isUnheard = evidence.nodes[node] == nil && known.lastHeard(evidence) < since

@@ -73,7 +73,11 @@ extension ManagerLoop {
                 item.position, appended: item.appended, event: item.event)
             entry.decision = append(
                 answer.events, answer.read, to: item.input, cause, at: at, index)
-            pipelines[index].schedule.requestFullEvaluation()
+            if case .fact = item.input.content, ahead(index).hasMemberList {
+                pipelines[index].schedule.requestEvaluationOfList()
+            } else {
+                pipelines[index].schedule.requestFullEvaluation()
+            }
         }
         pipelines[index].ledger.keepUntilCovered(entry)
     }
@@ -86,7 +90,13 @@ extension ManagerLoop {
         {
             return (refusal, nil)
         }
-        let evidence = pipelines.span[index].collector.evidence
+        var evidence = pipelines.span[index].collector.evidence
+        // Without heartbeats, only the manager's clock shows that a request has expired.
+        if case .request = input.content, !ahead(index).expectsHeartbeats,
+            case .record(let position, _) = input.source
+        {
+            evidence.newest = Evidence.Heard(position: position, appended: clock.time(now) ?? at)
+        }
         return ahead(index).decideRecordingReads(on: input, evidence: evidence, at: at)
     }
 
@@ -129,7 +139,7 @@ extension ManagerLoop {
         if time < earliest { return postponeEvaluation(until: earliest, index) }
         let newest = pipelines.span[index].collector.evidence.newest?.position
         if let remaining = pipelines[index].schedule.updateGracePeriod(
-            newestEvidence: newest, now: now)
+            newestEvidence: newest, now: now), ahead(index).expectsHeartbeats
         {
             return postponeEvaluation(until: time + remaining, index)
         }
@@ -168,6 +178,9 @@ extension ManagerLoop {
         var subjects = pipelines[index].schedule.takeSubjects(of: ahead(index))
         if let subject = blindnessDetector.subject(for: ahead(index), now: now) {
             subjects.insert(subject, at: 0)
+        }
+        if let version = pipelines[index].announcedVersion.take() {
+            subjects.insert(.announcements(version), at: 0)
         }
         var decisionCount = 0
         var worklist = SubjectWorklist(subjects)
@@ -303,6 +316,10 @@ extension ManagerLoop {
 
 extension Event {
     fileprivate var startsRemoval: Bool {
-        if case .change(.started(let change, _)) = self { change.kind.removesMember } else { false }
+        switch self {
+        case .change(.started(let change, _)): change.kind.removesMember
+        case .list(.memberRemoved): true
+        default: false
+        }
     }
 }

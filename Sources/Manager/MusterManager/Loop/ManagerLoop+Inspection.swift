@@ -48,7 +48,7 @@ extension ManagerLoop {
     /// The commands that are not yet known to be in the log.
     package var unacknowledgedCommands: [NewRecord] {
         publisher.unacknowledged.compactMap { publication in
-            if case .command(let record) = publication { record } else { nil }
+            if case .command(_, let record) = publication { record } else { nil }
         }
     }
 }

@@ -174,6 +174,23 @@ extension ManagerLoop {
                 pipelines[index].ledger.forgetInputs(coveredByCheckpoint: offsets)
             }
             writeCheckpoint(of: partition, at: offsets)
+            notePublishedAnnouncements(of: partition)
+        }
+    }
+
+    /// An announcement has no answer. So the state keeps it for the next owner of the partition, until a
+    /// decision says that the log has acknowledged it.
+    private mutating func notePublishedAnnouncements(of partition: Int32) {
+        guard owned[partition]?.publishes == true else { return }
+        for index in pipelines.indices where reader.clusters.span[index].partition == partition {
+            guard let kept = reader.clusters.span[index].state.memberList?.announcements,
+                !kept.isEmpty
+            else { continue }
+            let unacknowledged = publisher.unacknowledgedCommands
+            pipelines[index].announcedVersion =
+                kept.prefix { !unacknowledged.contains($0.id) }.last?.command.version
+            pipelines[index].schedule.requestEvaluationOfList()
+            agenda.add(index)
         }
     }
 

@@ -1,6 +1,7 @@
 internal import MusterJournal
 internal import MusterLog
 internal import MusterModel
+internal import MusterState
 internal import MusterWire
 
 // Passes each batch of records to its component: facts and requests to the `InputLedger` of their
@@ -74,20 +75,27 @@ extension ManagerLoop {
     ) {
         do {
             let incoming = try inputs.read(batch, index)
-            guard let content = incoming.message.content.decided else { return }
+            guard let input = incoming.input(at: position, appended: appended) else { return }
+            // The rules see the input nevertheless, because a queued request may change the kind of its cluster.
+            if let objection = incoming.objectionOfRaft, !hasMemberList(input.cluster) {
+                quarantine(objection, batch, index, position)
+            }
             // The journal stores the input as a structured CloudEvent.
             let event = batch[index].value.map { incoming.event.structuredForm(value: $0) } ?? []
-            enqueue(incoming, content, position, appended, event)
+            enqueue(input, position, appended, event)
         } catch {
             quarantine(error, batch, index, position)
         }
     }
 
+    private func hasMemberList(_ cluster: ClusterID) -> Bool {
+        reader.index(of: cluster).map { ahead($0).hasMemberList } ?? false
+    }
+
     private mutating func enqueue(
-        _ incoming: InputReader.Incoming, _ content: Input.Content, _ position: Position,
-        _ appended: Timestamp, _ event: [UInt8]
+        _ input: Input, _ position: Position, _ appended: Timestamp, _ event: [UInt8]
     ) {
-        let cluster = incoming.message.cluster
+        let cluster = input.cluster
         guard let index = pipeline(of: cluster) else { return }
         if reader.clusters.span[index].partition != reader.journalPartition(of: position.partition)
         {
@@ -96,9 +104,6 @@ extension ManagerLoop {
         if reader.clusters.span[index].stopped != nil {
             return pipelines[index].ledger.leaveToOtherManager(position)
         }
-        let input = Input(
-            cluster: cluster, source: .record(position, appended: appended), content: content,
-            correlation: incoming.correlation)
         pipelines[index].ledger.enqueue(
             InputLedger.Entry(
                 position: position, appended: appended, input: input, event: event))
@@ -183,11 +188,17 @@ extension ManagerLoop {
     private mutating func readHeartbeat(_ batch: RecordBatch, _ index: Int, isRepeated: Bool) {
         let position = Position(batch.partition, batch[index].offset)
         let heard = Evidence.Heard(position: position, appended: batch[index].appended)
-        if let message = inputs.signOfLife(batch, index) {
+        if let message = inputs.signOfLife(batch, index),
+            !message.needsMemberList || hasMemberList(message.cluster)
+        {
             return addToEvidence(message, heard, isRepeated: isRepeated)
         }
-        do {
-            addToEvidence(try inputs.read(batch, index).message, heard, isRepeated: isRepeated)
+        do throws(JSONReadError) {
+            let incoming = try inputs.read(batch, index)
+            if let objection = incoming.objectionOfRaft, !hasMemberList(incoming.message.cluster) {
+                throw objection
+            }
+            addToEvidence(incoming.message, heard, isRepeated: isRepeated)
         } catch {
             // All managers read this record, and only the owner of its partition quarantines it.
             guard !isRepeated, owned[reader.journalPartition(of: batch.partition)] != nil else {
@@ -206,8 +217,8 @@ extension ManagerLoop {
         else { return }
         let isNewToCluster = isReadingHistory || !isRepeated
         switch message.content {
-        case .heartbeat(let heartbeat):
-            guard
+        case .heartbeat(let stated):
+            guard let heartbeat = ahead(index).admitting(stated),
                 isNewToCluster
                     || pipelines[index].collector.nodesToSearch.contains(heartbeat.identity)
             else { return }

@@ -50,6 +50,7 @@ extension Subject {
     fileprivate var words: String {
         switch self {
         case .liveness: "the liveness of the nodes"
+        case .announcements: "the published announcements"
         case .removal(let node): "the removal of \(node)"
         case .change(let node): "the change of \(node)"
         case .placement: "the nodes of all replicas"

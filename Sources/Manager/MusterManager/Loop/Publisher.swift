@@ -50,7 +50,7 @@ package struct Publisher {
 
     /// A record to append, or what is needed to encode its newest form.
     package enum Publication: Sendable {
-        case command(NewRecord)
+        case command(CommandID, NewRecord)
         /// The newest checkpoint of a partition.
         case checkpoint(Int32)
         case view(pipeline: Int, NodeID, correlation: String)
@@ -74,6 +74,11 @@ package struct Publisher {
     }
 
     var unacknowledged: [Publication] { inFlight.values + awaitingRetry }
+
+    /// The commands that are not known to be in the log.
+    var unacknowledgedCommands: Set<CommandID> {
+        Set(unacknowledged.compactMap { if case .command(let id, _) = $0 { id } else { nil } })
+    }
 
     /// The inputs whose quarantine record is not in the log yet.
     package var inputsAwaitingQuarantine: [Position] {
@@ -99,7 +104,7 @@ package struct Publisher {
     ) {
         let record: NewRecord
         switch publication {
-        case .command(let new), .quarantine(_, let new), .snapshot(_, let new):
+        case .command(_, let new), .quarantine(_, let new), .snapshot(_, let new):
             record = new
         case .checkpoint(let partition):
             // After a release, the new owner writes the checkpoints of the partition.
@@ -139,7 +144,7 @@ package struct Publisher {
         {
             let record = CommandRecord(
                 cluster: cluster, id: id, command: command, correlation: correlation)
-            publish(.command(NewRecord(record.outgoing(), partition)), context, &effects)
+            publish(.command(id, NewRecord(record.outgoing(), partition)), context, &effects)
         }
         for node in accepted.left { changedViews.note(accepted.index, node, correlation) }
         for event in accepted.decision.events {
@@ -153,13 +158,22 @@ package struct Publisher {
             let (node, group) = event.subject
             if let node {
                 changedViews.note(accepted.index, node, correlation)
-                if case .node(.forgotten) = event { changedViews.forget(accepted.index, node) }
+                if case .node(.forgotten) = event { forget(node, of: accepted.index, context) }
             }
             guard let group, node == nil else { continue }
             let groups = context.clusters.span[accepted.index].state.groups
             for member in groups[group]?.configuration?.members ?? [] {
                 changedViews.note(accepted.index, member.node, correlation)
             }
+        }
+    }
+
+    /// The removed view may be the only one with the newest version of a list, so another one gets that.
+    private mutating func forget(_ node: NodeID, of index: Int, _ context: Context) {
+        changedViews.forget(index, node)
+        let state = context.clusters.span[index].state
+        if state.hasMemberList, let other = state.nodes.keys.first {
+            changedViews.note(index, other, "")
         }
     }
 
@@ -189,7 +203,7 @@ package struct Publisher {
             let record = CommandRecord(
                 cluster: state.id, id: id, command: command,
                 correlation: state.owningChange(of: owner)?.correlation ?? "")
-            publish(.command(NewRecord(record.outgoing(), partition)), context, &effects)
+            publish(.command(id, NewRecord(record.outgoing(), partition)), context, &effects)
         }
         for node in state.nodes.keys {
             publish(.view(pipeline: index, node, correlation: ""), context, &effects)

@@ -52,7 +52,9 @@ package struct SnapshotSchedule: Sendable {
                 let isNewlyForgotten =
                     !mark.isForgotten && !reader.clusters.span[index].state.isKept
                 let isUrgent = isNewlyForgotten || isStopping && hasChanged
-                let distance = max(interval * (hasChanged ? 1 : 100), distanceMin)
+                // A snapshot costs time for each member, so a long list gets fewer.
+                let members = reader.clusters.span[index].state.memberList?.index.memberCount ?? 0
+                let distance = max(interval * (hasChanged ? 1 : 100), distanceMin, UInt64(members))
                 if recordsSince < distance, !isUrgent { continue }
             }
             let cluster = reader.clusters[index]

@@ -63,6 +63,7 @@ struct Adviser: ComponentWithAllocator {
             suggestions.append(
                 Advice(.configure(PolicyPatch()), to: "manage it with the default policy"))
         case .paused: suggestions.append(Advice(.resume, to: "end the pause"))
+        case .restored: suggestions.append(Advice(.adopt(node: nil), to: "confirm the list"))
         case .quorumLost:
             // The voters' new disks may hold a restored backup, so suggest adopting that data.
             let foreign = nodes.values.lazy.compactMap(cluster.refusalIfForeignData).first
@@ -91,6 +92,10 @@ struct Adviser: ComponentWithAllocator {
         var advice = refusedRequest
         advice.purpose = override.purposeWithWarning(
             refusedRequest.purpose.isEmpty ? "do it nevertheless" : refusedRequest.purpose)
+        if cluster.hasMemberList && override == .protected {
+            advice.purpose = "accept the loss of that data"
+        }
+
         switch refusedRequest.action {
         case .remove(let node) where override == .protected,
             .replace(let node, _) where override == .protected:

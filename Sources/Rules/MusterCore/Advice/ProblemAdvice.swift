@@ -45,7 +45,8 @@ extension ClusterState {
     )
         -> [ProblemAdvice]
     {
-        ProblemAdviceSearch(self, evidence, at: moment)
+        if hasMemberList { return [] }
+        return ProblemAdviceSearch(self, evidence, at: moment)
             .allAdvice(given: verdicts ?? ClusterVerdicts(self, evidence, at: moment))
     }
 

@@ -16,6 +16,7 @@ struct ClusterInvariants {
         checkCluster(&violations)
         checkRequests(&violations)
         checkProposalsAndHolds(&violations)
+        if let list = cluster.memberList { check(list, &violations) }
         for (node, state) in cluster.nodes { check(node, state, &violations) }
         for (group, state) in cluster.groups { check(group, state, &violations) }
         for (node, change) in cluster.changes {
@@ -75,6 +76,7 @@ struct ClusterInvariants {
         }
         cluster.groups.eachValue { if let move = $0.move { awaited += move.change.requests } }
         cluster.nodes.eachValue { nodeState in
+            awaited += nodeState.listing.requests
             for permit in nodeState.permits?.all ?? [] { awaited += permit.finish?.requests ?? [] }
         }
         violations.expectSortedAndUnique(
@@ -89,6 +91,15 @@ struct ClusterInvariants {
                 isAwaited
                     ? "request \(record.id) is answered, and a change is to answer it"
                     : "request \(record.id) is accepted, and no change is to answer it")
+        }
+    }
+
+    private func check(_ list: MemberList, _ violations: inout InvariantViolations) {
+        violations.expect(
+            list.index == ListIndex(cluster.nodes), "the index differs from the nodes")
+        for (target, source) in list.index.copies {
+            let isFit = cluster.nodes[source].map { $0.listing.isSynced && $0.liveness != .down }
+            violations.expect(isFit == true, "\(target) copies from \(source), which is no source")
         }
     }
 

@@ -16,6 +16,8 @@ package struct ClusterVerdicts: Sendable {
     package init(_ state: ClusterState, _ evidence: Evidence, at moment: Timestamp) {
         let decider = state.decider(evidence, at: max(moment, state.at))
         (self.state, now) = (decider.cluster, decider.now)
+        // A list of members has no work items: its state records what each node waits for.
+        if state.hasMemberList { return }
         for subject in decider.cluster.subjectsToEvaluate(afterReportOf: nil) {
             decider.evaluate(subject) { workItem, verdict in
                 if case .settled = verdict { return true }

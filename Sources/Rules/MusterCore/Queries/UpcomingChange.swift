@@ -51,7 +51,9 @@ extension ClusterState {
 extension Policy {
     /// Whether automation removes or replaces silent nodes. Otherwise it only reports or proposes
     /// this.
-    package var removesSilentNodes: Bool { removal == .act || replacement == .act }
+    package var removesSilentNodes: Bool {
+        removal == .act || replacement == .act && membership == .raft
+    }
 }
 
 extension NodeState {

@@ -56,7 +56,9 @@ struct ClusterSymptoms {
     }
 
     var symptomsOfAutomationAndAddresses: [Symptom] {
-        let noServer = state.hasNoServer ? Symptom(.noServer, .cluster(.noServer), .notice) : nil
+        let noServer =
+            state.hasNoServer || state.hasNoRaftGroup
+            ? Symptom(.noServer, .cluster(.noServer), .notice) : nil
         return symptomsOfPlacement
             + [symptomOfPause, noServer ?? symptomOfWaitingProposals, symptomOfOverdueDecision]
             .compactMap(\.self)
@@ -125,7 +127,9 @@ struct ClusterSymptoms {
     private var symptomsOfSharedAddresses: [Symptom] {
         var nodesByAddress = SortedMap<String, [NodeID]>()
         for (node, nodeState) in state.nodes
-        where !nodeState.address.isEmpty && nodeState.liveness == .up {
+        where !nodeState.address.isEmpty && nodeState.liveness == .up
+            && nodeState.listing.departure == nil
+        {
             nodesByAddress.update(nodeState.address, default: []) { $0.append(node) }
         }
         return nodesByAddress.filter { $0.value.count > 1 }.map { address, nodes in

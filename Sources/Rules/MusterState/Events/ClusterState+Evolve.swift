@@ -33,7 +33,9 @@ extension ClusterState {
             // offset.
             if offset < from { next[place] = offset }
             next.update(place, default: offset) { $0 = max($0, offset) }
-        case .manager(.restored): restartDelaysAfterRestore()
+        case .manager(.restored):
+            restartDelaysAfterRestore()
+            distrustListAfterRestore()
         case .timer, .manager(.skipped):
             break
         }
@@ -41,7 +43,13 @@ extension ClusterState {
         for (place, event) in decision.events.enumerated() {
             let id = CommandID(
                 sequence: head.sequence, index: UInt32(place), prefix: hash.words.0)
-            if index.isKept { applyAndUpdateIndex(event, id: id) } else { apply(event, id: id) }
+            if hasMemberList {
+                applyAndUpdateList(event, id: id)
+            } else if index.isKept {
+                applyAndUpdateIndex(event, id: id)
+            } else {
+                apply(event, id: id)
+            }
         }
         if !index.isKept, groups.count > GroupIndex.groupsUnindexed { index = GroupIndex(groups) }
     }
@@ -88,6 +96,9 @@ extension ClusterState {
         case .step(let event): apply(event)
         case .command(let event): apply(event, id: id)
         case .move(let event): apply(event)
+        case .list(let event):
+            apply(event, id: id)
+            if event.isBookkeeping { return }
         case .old(let event): apply(event)
         }
         updateOnsets(after: event)
@@ -105,7 +116,9 @@ extension ClusterState {
             let old = policy
             policy = new
             updateAdmissionAfterPolicyChange(before: old)
-            membershipVersion = membershipVersion.next
+            updateListAfterPolicyChange()
+            // Services fence with the version of a list, so each of its versions has an announcement.
+            if !hasMemberList { membershipVersion = membershipVersion.next }
         case .identified(let identity):
             if engine != nil && engine != identity { resetForAdoptedData(with: identity) }
             engine = identity
@@ -130,7 +143,7 @@ extension ClusterState {
             // Separate events remove the nodes and the groups.
             (policy, engine, freeze, pause, blind) = (nil, nil, nil, nil, nil)
             (proposals, proposalsPast) = ([], [])
-            (announced, seats) = (SortedMap(), Seats())
+            (announced, seats, memberList) = (SortedMap(), Seats(), nil)
             membershipVersion = membershipVersion.next
         }
     }

@@ -10,9 +10,8 @@ package final class EvidenceReader {
     private var hasReadClockRegression = false
     private var hasReadServers = false
     private var unrecordedViewsRead: [UnrecordedView] = []
-    /// For each node in the evidence, whether a rule has read it. Empty until the first node is
-    /// read.
-    private var nodesRead: [Bool] = []
+    /// The positions of the nodes that a rule has read.
+    private var nodesRead = SortedMap<Int, Bool>()
     /// The parts of each group's evidence that were read, keyed by the group's position in the
     /// evidence.
     private var groupsRead = SortedMap<Int, AccessedGroupEvidence>()
@@ -37,7 +36,7 @@ package final class EvidenceReader {
         (hasReadAnything, hasReadGap, hasReadClockRegression, hasReadServers) = (
             false, false, false, false
         )
-        for position in nodesRead.indices { nodesRead[position] = false }
+        nodesRead.removeAllKeepingCapacity()
         if !groupsRead.isEmpty { groupsRead = SortedMap() }
         if !unrecordedViewsRead.isEmpty { unrecordedViewsRead = [] }
     }
@@ -94,7 +93,6 @@ package final class EvidenceReader {
     ) -> Result? {
         hasReadAnything = true
         guard let position = evidence.nodes.place(holding: node) else { return nil }
-        if nodesRead.isEmpty { nodesRead = Array(repeating: false, count: evidence.nodes.count) }
         nodesRead[position] = true
         return evidence.nodes.look(at: position, body)
     }
@@ -130,7 +128,7 @@ package final class EvidenceReader {
         part.unheeded = unrecordedViewsRead
         if hasReadGap { part.gap = evidence.gap }
         if hasReadClockRegression { part.behind = evidence.behind }
-        for position in nodesRead.indices where nodesRead[position] {
+        for position in nodesRead.keys {
             var nodeEvidence = evidence.nodes.values[position]
             if !hasReadServers {
                 (nodeEvidence.serverStart, nodeEvidence.answersQuestions, nodeEvidence.answer) = (

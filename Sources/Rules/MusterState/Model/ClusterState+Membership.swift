@@ -22,6 +22,12 @@ extension ClusterState {
         }
         if isMember(node) { return .member }
         guard let state = nodes[node] else { return nil }
+        if hasMemberList {
+            let isQueued = memberList?.index.queued[node] != nil
+            let isTrying = isQueued || state.listing.copy != nil || state.listing.failure != nil
+            if isTrying && state.isCandidate && !state.listing.isExcluded { return .joining }
+            return state.listing.departure == nil ? .known : .removed
+        }
         return tombstones[state.identity.store] == nil ? .known : .removed
     }
 

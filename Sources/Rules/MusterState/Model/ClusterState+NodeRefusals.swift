@@ -7,6 +7,9 @@ extension ClusterState {
     /// again.
     package func refusalStillInEffect(of node: NodeID) -> Refusal? {
         guard let nodeState = nodes[node], let refused = nodeState.refused else { return nil }
+        if hasMemberList {
+            return nodeState.isCandidate || nodeState.leaving && isMember(node) ? refused : nil
+        }
         if refused.code == .foreign {
             return refusalIfForeignData(nodeState) == nil ? nil : refused
         }

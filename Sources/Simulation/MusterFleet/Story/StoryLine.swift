@@ -44,7 +44,7 @@ package struct StoryLine: Sendable {
         let meaning: String? =
             switch fact {
             case .nodeUp(let up): up.blank ? "it has an empty disk" : "it has data"
-            case .synced(_, let group, _): "it has the data of \(group)"
+            case .synced(_, let group, _, _): "it has the data of \(group)"
             case .nodeStopping: "it will return"
             default: nil
             }

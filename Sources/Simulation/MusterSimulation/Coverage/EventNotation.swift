@@ -26,7 +26,7 @@ package enum EventNotation {
             case .step(let event): words(event)
             case .command(let event): words(event)
             case .move(let event): words(event)
-            case .old: nil
+            case .list, .old: nil
             }
         return own ?? place(event.subject.node, event.subject.group)
     }

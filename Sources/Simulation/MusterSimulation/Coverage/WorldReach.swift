@@ -4,9 +4,17 @@ internal import MusterWire
 /// What schedules must reach: every kind of event and every refusal, except those that this kind of
 /// world cannot produce, each with the reason.
 package enum WorldReach {
-    package static let events = Event.cases.all
+    package static let events = Event.cases.values.compactMap { event -> String? in
+        // All clusters of a world use Raft.
+        if case .list = event { nil } else { "\(event.kind)" }
+    }
 
-    package static let refusals = Refusal.Code.allCases.map(\.rawValue)
+    package static let refusals = Refusal.Code.allCases.filter { !ofMemberLists.contains($0) }.map(
+        \.rawValue)
+    private static let ofMemberLists: [Refusal.Code] = [
+        .noSource, .ownData, .otherData, .outage, .lastCopy, .excluded, .restored, .raftReported,
+        .copyFailed, .onlyForRaft,
+    ]
 
     /// Why a kind of event cannot occur.
     package static let eventsOutside = [

@@ -51,7 +51,7 @@ package struct EndingJudge {
         let isInGroup = state.groups.values.contains { $0.member(node) != nil }
         let hasOtherDisk = known.flatMap { group?.member(node)?.isOn($0.identity.store) } == false
         switch cause {
-        case .unrecorded: return false
+        case .unrecorded, .nodeRestarted: return false
         case .nodeLeaves: return known?.leaving == true
         case .addedByOthers:
             return before.changes[node] != nil && (isInGroup || state.isMember(node))
@@ -151,7 +151,8 @@ package struct EndingJudge {
             .learnerLeavesFirst, .sourceReturned, .enoughReplicas:
             return (group.map { [$0] } ?? after.groups.keys).allSatisfy(hadRecordedMembers)
         case .targetReportsFailure: return world.faults > 0 || world.coverage.stops > 0
-        case .unrecorded, .removalComesFirst, .noMoveToPropose, .noPromotionToPropose,
+        case .unrecorded, .nodeRestarted, .removalComesFirst, .noMoveToPropose,
+            .noPromotionToPropose,
             .noReplacementToPropose,
             .automationActs, .unfitToLead, .targetKeepsNoReplicas, .targetFailedOtherCopy,
             .slotPreempted, .balancingSuspended:

@@ -1,0 +1,116 @@
+internal import MusterModel
+
+/// The events of a list of members in words, and the rules behind them.
+enum ListSentences {
+    static func sentence(_ event: ListEvent) -> String {
+        switch event {
+        case .noted: "a repetition of this event will have no effect"
+        case .ignored(let node, let kind, let why):
+            "\(kind.rawValue) of \(node) has no effect: \(words(why))"
+        case .cameUp(let up):
+            "\(up.identity.node) is up" + (up.address.isEmpty ? "" : " at \(up.address)")
+        case .wentDown(let node, let reason): "\(node) is down" + Narrator.quoted(reason)
+        case .joinRequested(let node, _): "a request asks for \(node) as a member"
+        case .joinAbandoned(let node): "the request for \(node) is given up"
+        case .excluded(let node): "\(node) joins only by request from now on"
+        case .copyOrdered(let command):
+            "\(command.node) has to copy the data from \(command.action.otherNode?.text ?? "a member")"
+        case .copyFailed(let node, let failure):
+            Refusal.copyFailed(node, failure.count, failure.reason).sentence
+                + "; the next attempt is at \(Messages.moment(failure.retryAt))"
+        case .copyCancelled(let node, let why): "the copy to \(node) is cancelled: \(words(why))"
+        case .dataGained(let node, .founded): "\(node) founds the cluster"
+        case .dataGained(let node, .copied): "\(node) has copied the data"
+        case .dataGained(let node, .adopted): "the data of \(node) counts as that of the cluster"
+        case .dataLost(let node, let how): "\(node) needs a new copy: \(words(how))"
+        case .memberAdded(let command): "\(command.node) is added" + version(of: command)
+        case .memberRemoved(let command, let why):
+            "\(command.node) is removed \(words(why))" + version(of: command)
+        case .announced(let version): "the topic commands has all changes up to version \(version)"
+        case .raftReported(let node):
+            "changes are suspended: " + Refusal.raftReported(node).sentence
+        case .confirmed: "the list of members is confirmed"
+        }
+    }
+
+    static func sentence(_ event: LifecycleEvent) -> String {
+        switch event.kind {
+        case .nodeUp: "\(event.node) is reported as up"
+        case .nodeDown: "\(event.node) is reported as down"
+        case .nodeLeaving: "\(event.node) asks to be removed"
+        case .synced: "\(event.node) has finished its copy"
+        case .syncFailed: "\(event.node) could not copy the data" + Narrator.quoted(event.reason)
+        }
+    }
+
+    /// What a request means in such a cluster.
+    static func asked(_ action: Request.Action) -> String {
+        switch action {
+        case .add(let node, .voter, _, _): "add \(node)"
+        case .adopt(let node?): "adopt the data of \(node)"
+        case .adopt(nil): "confirm the list of members"
+        default: Messages.asked(action)
+        }
+    }
+
+    /// The rule behind any event of such a cluster, except for refusals; nil if it needs no explanation.
+    static func rule(_ event: Event, _ values: Messages.Values) -> String? {
+        switch event {
+        case .list(.dataGained(_, .founded)): "the first node founds the cluster; rule 10.1"
+        case .list(.copyOrdered):
+            "a node copies the data before it counts" + values.of(\.sync) + "; rule 10.2"
+        case .list(.copyFailed), .list(.copyCancelled(_, .sourceGone)):
+            "a copy is repeated with the next source; rule 10.4"
+        case .removal(.scheduled), .list(.memberRemoved(_, .silence)):
+            "a member is removed when it has been down for the whole delay"
+                + values.of(\.removalDelay) + "; rule 10.5"
+        case .node(.down):
+            "a node that is silent for \(Policy.downLeases) leases is down" + values.of(\.lease)
+                + "; rule 10.5"
+        case .list(.ignored): "late and repeated events have no effect; rule 10.9"
+        default: nil
+        }
+    }
+
+    /// Why a member was removed, as the end of a sentence.
+    static func words(_ why: Tombstone.Reason) -> String {
+        switch why {
+        case .leave: "because it asked for that"
+        case .silence: "because it stayed down"
+        case .request, .external, .replaced: "by request"
+        }
+    }
+
+    private static func version(of command: Command) -> String {
+        command.version.map { " (version \($0))" } ?? ""
+    }
+
+    private static func words(_ why: ListEvent.IgnoreReason) -> String {
+        switch why {
+        case .unknownNode: "the node has not been reported as up"
+        case .otherProcess:
+            "it is about another disk or an earlier start; a disk that was rolled back needs a new id"
+        case .nothingNew: "that was known"
+        case .noOpenCopy: "no copy is open"
+        case .otherCommand: "it names another command than the open copy"
+        }
+    }
+
+    private static func words(_ why: ListEvent.CancelReason) -> String {
+        switch why {
+        case .sourceGone: "its source is down, removed or without the data"
+        case .targetGone: "the node is down or leaves"
+        case .targetRestarted: "the node has started again"
+        case .request: "somebody asked for that"
+        case .suspended: "changes are suspended"
+        }
+    }
+
+    private static func words(_ how: ListEvent.Loss) -> String {
+        switch how {
+        case .otherDisk: "it has another disk"
+        case .blank: "its disk is blank"
+        case .request: "a request has given up its data"
+        }
+    }
+}

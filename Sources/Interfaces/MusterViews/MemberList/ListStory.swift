@@ -1,0 +1,79 @@
+package import MusterJournal
+package import MusterModel
+internal import MusterState
+
+/// What `muster why` tells of a node in a list of members. Such a node has few events, so all are told.
+package struct ListStory {
+    private let name: NodeID
+    private let state: ClusterState
+
+    /// Nil for a Raft cluster.
+    package init?(of name: NodeID, in state: ClusterState) {
+        guard state.hasMemberList else { return nil }
+        self.name = name
+        self.state = state
+    }
+
+    /// The state of the node and its cause.
+    ///
+    /// - Parameter entries: decisions about the node, oldest first.
+    package func summary(_ entries: [HistoryEntry]) -> String {
+        guard let node = state.nodes[name] else {
+            return removal(in: entries) ?? "cluster \(state.id) does not know \(name)"
+        }
+        let standing =
+            if state.membership(of: name) == .removed, let removal = removal(in: entries) {
+                removal
+            } else {
+                "\(name) "
+                    + (node.listing.memberSince.map { "has been a member since version \($0)" }
+                        ?? "is not a member")
+                    + ", and has been \(node.liveness.rawValue) since \(Messages.moment(node.livenessSince))"
+            }
+        let details: [String?] = [
+            node.listing.source.map { "it is copying the data from \($0)" },
+            state.refusalStillInEffect(of: name)?.sentence,
+            node.removal.map(words),
+            node.staysByRequest ? "somebody has cancelled its removal" : nil,
+        ]
+        return ([standing] + details.compactMap(\.self)).joined(separator: "; ")
+    }
+
+    func happenings(_ event: Event, _ narrator: Narrator) -> [Happening] {
+        switch event {
+        case .cluster, .list(.joinAbandoned): return []
+        case .request: return narrator.happenings(event)
+        case .removal(.cancelled(_, .heard)): return [.says("the removal of \(name) is cancelled")]
+        default:
+            let isNamed = if case .node(.held) = event { true } else { false }
+            let person =
+                narrator.decision.principal == nil || isNamed
+                ? "" : "; asked by \(narrator.person)\(narrator.givenReason)"
+            return [
+                .tells(
+                    .init(
+                        start: Messages.sentence(event, state.policy), end: person,
+                        refusal: event.obstacle?.code))
+            ]
+        }
+    }
+
+    private func words(_ removal: PendingRemoval) -> String {
+        if let blocked = removal.blocked { return "its removal is blocked: \(blocked.sentence)" }
+        return state.policy?.removal == .act
+            ? "its removal is due at \(Messages.moment(removal.due))"
+            : "the policy leaves its removal to a person"
+    }
+
+    private func removal(in entries: [HistoryEntry]) -> String? {
+        for decision in entries.reversed().map(\.decision) {
+            for case .list(.memberRemoved(let command, let why)) in decision.events
+            where command.node == name {
+                let cause = why == .request ? "" : ", \(ListSentences.words(why))"
+                return
+                    "\(name) was removed at \(Messages.moment(decision.at)) by \(decision.principal?.text ?? "Muster")\(cause)"
+            }
+        }
+        return nil
+    }
+}

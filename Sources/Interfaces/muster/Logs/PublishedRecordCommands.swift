@@ -1,0 +1,86 @@
+import MusterCommandLine
+import MusterLogChoice
+import MusterModel
+import MusterReading
+import MusterRuntime
+import MusterViews
+import MusterWire
+
+/// `topics commands` and `topics members`, which also work with the credential of a node.
+enum PublishedRecordCommands {
+    static let commands = Command(
+        "commands", "list the records of a cluster on the topic commands",
+        discussion:
+            "A command arrives at least once, so it can be listed twice. Over HTTPS, a node sees only its own.",
+        examples: [
+            .init("topics commands --cluster orders", "list the commands that the topic still has")
+        ],
+        options: [CommonOptions.cluster], exitCodes: [.notFound, .notPermitted],
+        result: .list(
+            "commands", of: PublishedCommand.self, "the commands, oldest first", name: "id",
+            empty: "no commands")
+    ) { call in
+        try await run(call) {
+            try call.show(list: try await $0.commands().map(PublishedCommand.init))
+        }
+    }
+
+    static let members = Command(
+        "members", "list the newest record of each node on the topic members",
+        examples: [.init("topics members --cluster orders", "list the nodes as services see them")],
+        options: [CommonOptions.cluster], exitCodes: [.notFound, .notPermitted],
+        result: .list(
+            "nodes", of: PublishedNode.self, "the nodes; first a list of members, in its order",
+            name: "node", empty: "no nodes")
+    ) { call in
+        try await run(call) { try call.show(list: try await $0.members().map(PublishedNode.init)) }
+    }
+
+    private static func run(_ call: Invocation, _ body: (PublishedRecords) async throws -> Void)
+        async throws -> ExitCode
+    {
+        let named: ClusterID? = try call.name(option: CommonOptions.cluster.name)
+        return try await call.withLog(for: .read) { log in
+            let cluster = if let named { named } else { try await Query(call, log).cluster().id }
+            try await body(PublishedRecords(log: log, cluster: cluster))
+            return .ok
+        }
+    }
+}
+
+private struct PublishedCommand: ResultObject {
+    let record: CommandRecord
+
+    static let form = ResultForm<PublishedCommand>([
+        .init("action", "the kind of command") { $0.record.command.action.name },
+        .init("node", "the node that it is about") { $0.record.command.node },
+        .init("source", "the source of a copy") { row -> NodeID? in
+            if case .syncGroup(let source, _) = row.record.command.action { source } else { nil }
+        },
+        .init("version", "the version of the list of members that it announces") {
+            $0.record.command.version
+        },
+        .init("id", "the command's id", title: "command") { $0.record.id },
+        .init("group", "the group to change", .wide) { $0.record.command.group },
+        .init("address", "the address of the source, or of the added node", .wide) {
+            $0.record.command.address.unlessEmpty
+        },
+    ])
+}
+
+private struct PublishedNode: ResultObject {
+    let record: MemberRecord
+
+    static let form = ResultForm<PublishedNode>([
+        .init("node", "the node's name") { $0.record.node },
+        .init("membership", "whether it is a member") { $0.record.membership },
+        .init("status", "whether it is up") { $0.record.liveness },
+        .init("address", "the address of the node") { $0.record.address.unlessEmpty },
+        .init("synced", "whether it is in a list of members, and has the data") {
+            $0.record.isSynced
+        },
+        .init("version", "the version of that list when the record was written") {
+            $0.record.version
+        },
+    ])
+}

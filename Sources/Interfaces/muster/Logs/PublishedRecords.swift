@@ -1,0 +1,47 @@
+import MusterLog
+import MusterModel
+import MusterWire
+
+/// What a service reads about its cluster. That needs no right to read the journal.
+struct PublishedRecords {
+    let log: any EventLog
+    let cluster: ClusterID
+
+    /// Oldest first.
+    func commands() async throws -> [CommandRecord] {
+        let reader = CloudEventReader()
+        var found: [CommandRecord] = []
+        try await read(.commands) { stored in
+            // Agents skip an unreadable record too.
+            let record = try? CommandRecord(
+                headers: stored.headers, value: stored.value, reader: reader)
+            if let record, record.cluster == cluster { found.append(record) }
+        }
+        return found
+    }
+
+    /// The newest record of each node. The members of a list come first, in their order.
+    func members() async throws -> [MemberRecord] {
+        let reader = CloudEventReader()
+        var newest: [NodeID: MemberRecord] = [:]
+        try await read(.members) { stored in
+            guard let node = MemberRecord.node(ofKey: stored.key ?? [], in: cluster) else { return }
+            if stored.value == nil { newest[node] = nil }
+            // Agents skip an unreadable record too.
+            guard
+                let record = try? MemberRecord(
+                    headers: stored.headers, value: stored.value, reader: reader)
+            else { return }
+            if record.sequence >= newest[node]?.sequence ?? record.sequence {
+                newest[node] = record
+            }
+        }
+        return newest.values.sorted {
+            ($0.memberSince?.value ?? .max, $0.node) < ($1.memberSince?.value ?? .max, $1.node)
+        }
+    }
+
+    private func read(_ topic: Topic, _ body: (LogRecord) -> Void) async throws {
+        try await log.read(try await Publisher(log).partition(topic, of: cluster), body)
+    }
+}
