@@ -40,7 +40,10 @@ struct KafkaBenchmark {
         let long = Benchmark("Kafka: memory after # inputs, beside three tenths of them") {
             [try await memory()]
         }
-        return all + besideEarlierRelease + (settings.isLong || settings.only != nil ? [long] : [])
+        let ofList = MemberListBenchmark(brokers: brokers, program: program, settings: settings)
+            .benchmarks
+        return all + ofList + besideEarlierRelease
+            + (settings.isLong || settings.only != nil ? [long] : [])
     }
 
     private var besideEarlierRelease: [Benchmark] {
