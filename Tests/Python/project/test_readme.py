@@ -15,7 +15,7 @@ import uuid
 
 import pytest
 from fixtures.built import MUSTER
-from fixtures.patience import PATIENCE, wait_for
+from fixtures.patience import PATIENCE, STORY_LIMIT, wait_for
 from fixtures.programs import succeed_in_python
 from guides.transcript import Page, agrees
 
@@ -57,7 +57,7 @@ class Reader:
 
     def type(self, command: str) -> subprocess.CompletedProcess[str]:
         done = subprocess.run(["bash", "-c", "\n".join([*self.exports, command])], cwd=self.folder, env=self.environment,
-                              capture_output=True, text=True, timeout=PATIENCE, check=False)
+                              capture_output=True, text=True, timeout=STORY_LIMIT, check=False)
         if command.startswith("export "):
             self.exports.append(command)
         return done

@@ -1,0 +1,36 @@
+"""A cluster whose members follow from events, with its manager."""
+import uuid
+
+from fixtures.muster import Muster
+from fixtures.patience import wait_for
+
+
+class Orders(Muster):
+    def __init__(self, *policy: str, kafka: str | None = None) -> None:
+        super().__init__()
+        self.policy, self.prefix = policy, f"orders-{uuid.uuid4().hex}"
+        self.environment["MUSTER_CLUSTER"] = "orders"
+        if kafka:
+            self.environment["MUSTER_LOG"] = f"kafka://{kafka}/{self.prefix}"
+
+    def __enter__(self):
+        super().__enter__()
+        self.run("configure", "--membership", "events", *self.policy)
+        return self
+
+    def publish(self, kind: str, node: str, *more: str) -> None:
+        self.run("publish", kind, "--node", node, *more)
+
+    def join(self, *nodes: str) -> None:
+        for node in nodes:
+            self.publish("node-up", node)
+            self.publish("synced", node)
+        self.wait("orders", *(f"node/{node}=member" for node in nodes))
+
+    def published(self, count: int) -> list[str]:
+        """The topic `commands`, when it has at least so many different ones."""
+        def read() -> list[str]:
+            rows = {row["id"]: row for row in self.ask("topics", "commands")["commands"]}.values()
+            return [f"{row['action']} {row['node']} {row.get('source') or row['version']}" for row in rows]
+
+        return wait_for(f"{count} commands are published", lambda: len(found := read()) >= count and found)

@@ -1,0 +1,188 @@
+"""What operators see of a cluster whose members follow from events, and what they can do about it."""
+import json
+import re
+import shlex
+import time
+import urllib.request
+
+import pytest
+from fixtures import released
+from fixtures.muster import Muster
+from fixtures.patience import PATIENCE, free_ports, wait_for
+from serving.browser import Browser
+
+from lifecycle.orders import Orders
+
+pytestmark = pytest.mark.step("member-lists", "quick")
+
+WORDS_OF_RAFT = re.compile("leader|quorum|majority|learner|etcd", re.IGNORECASE)
+DISK = "0123456789abcdef0123456789abcdef"
+
+
+def finding(muster: Muster, code: str) -> dict:
+    def find() -> dict | None:
+        status = json.loads(muster.run("status", "-o", "json", check=False).stdout)
+        return next((each for each in status["findings"] if each["code"] == code), None)
+
+    return wait_for(f"status finds {code}", find)
+
+
+def follow(muster: Muster, action: dict) -> None:
+    muster.run(*shlex.split(action["command"])[1:], "--no-wait")
+
+
+def restore(orders: Orders) -> None:
+    orders.environment["MUSTER_LOG"] = f"sqlite:{orders.folder}/restored.db"
+    orders.run("restore", f"{orders.folder}/backup")
+    orders.start("second", [orders.program, "manager"])
+
+
+def serve(orders: Orders, *options: str) -> None:
+    orders.start("serve", [orders.program, "serve", *options])
+    wait_for("the server listens", lambda: "://127.0.0.1" in (orders.folder / "serve.txt").read_text())
+
+
+def test_no_answer_speaks_of_raft():
+    with Orders() as orders:
+        orders.join("n1", "n2", "n3")
+        orders.publish("node-up", "n4", "--has-data")
+        orders.publish("node-down", "n3")
+        orders.wait("orders", "node/n3=down")
+        answers = [orders.run("status", check=False).stdout]
+        for line in ("removals", "why n3", "hold n2", "release n2", "add n4 --dry-run", "remove n3 --dry-run", "cancel n3", "remove n3",
+                     "add n4 --no-wait", "nodes", "node n1", "why n3 --all", "why n4 --all", "at 5", "log", "replay", "verify"):
+            answers.append(orders.run(*line.split()).stdout)
+        assert all(answers)
+        assert [line for line in "".join(answers).splitlines() if WORDS_OF_RAFT.search(line)] == []
+
+
+def test_a_long_copy_is_reported_and_the_advice_orders_it_again():
+    with Orders("--copy-limit", "100ms") as orders:
+        orders.join("n1")
+        orders.publish("node-up", "n2", "--store", DISK)
+        follow(orders, finding(orders, "changeStuck")["actions"][1])
+        assert orders.published(3)[1:] == ["syncGroup n2 n1"] * 2
+
+
+def test_after_a_restore_the_version_jumps_and_copies_wait_for_a_confirmation():
+    with Orders() as orders:
+        orders.join("n1", "n2")
+        orders.publish("node-up", "n3")
+        orders.published(4)
+        orders.run("backup", f"{orders.folder}/backup")
+        orders.run("remove", "n1")
+
+        before = int(time.time()) * 1_000_000
+        restore(orders)
+        version = int(orders.ask("clusters")["clusters"][0]["listVersion"])
+        assert version >= before
+        orders.publish("synced", "n3")
+        orders.publish("node-up", "n4")
+        orders.wait("orders", "node/n4=up")
+        orders.run("remove", "n1")
+        follow(orders, finding(orders, "listSuspended")["actions"][-1])
+        assert orders.published(2) == [f"removeMember n1 {version + 1}", "syncGroup n3 n2"]
+        assert orders.ask("verify", "--strict")["verdict"] == "intact"
+
+
+def test_after_a_restore_nodes_without_data_join_but_status_asks_for_a_confirmation():
+    with Orders("--sync", "none") as orders:
+        orders.run("backup", f"{orders.folder}/backup")
+        restore(orders)
+        orders.join("n1")
+        follow(orders, finding(orders, "listSuspended")["actions"][-1])
+        wait_for("all is well", lambda: orders.run("status", check=False).returncode == 0)
+
+
+def test_a_backtest_finds_the_removal_that_a_shorter_delay_would_have_made():
+    with Orders() as orders:
+        orders.join("n1")
+        orders.publish("node-up", "n2")
+        orders.published(2)
+        orders.publish("synced", "n2", "--command", orders.commands("orders")[0]["id"])
+        orders.publish("node-down", "n2")
+        orders.wait("orders", "node/n2=down")
+        orders.publish("node-up", "n2")
+        (orders.folder / "policy.yaml").write_text("removal-delay: 1ms\n")
+        assert [each["node"] for each in orders.ask("backtest", "--policy", f"{orders.folder}/policy.yaml")["removals"]] == ["n2"]
+
+
+def test_a_cluster_without_groups_tells_of_the_option():
+    with Muster() as muster:
+        up = ["publish", "node-up", "--cluster", "orders", "--node", "n1"]
+        assert "--membership events" in muster.run(*up, check=False).stderr
+        muster.run(*up, "--store", DISK)
+        assert "--membership events" in finding(muster, "noServer")["cause"]
+        muster.run("configure", "--membership", "events", "--cluster", "orders")
+        muster.run(*up)
+        muster.wait("orders", "node/n1=member")
+
+
+def test_over_https_a_node_speaks_for_itself_and_an_observer_only_about_up_and_down():
+    with Orders() as orders:
+        port, = free_ports(1)
+        serve(orders, "--serve-log", f"127.0.0.1:{port}")
+        wait_for("the server has its key", (orders.folder / "muster.db.access/server").exists)
+        for role, name in ("--node", "n2"), ("--observer", "probe"):
+            (orders.folder / name).touch(0o600)
+            (orders.folder / name).write_text(orders.run("token", "create", "--cluster", "orders", role, name).stdout)
+
+        def may(holder: str, kind: str, node: str, *more: str) -> bool:
+            done = orders.run("publish", kind, "--node", node, *more, "--log", f"https://127.0.0.1:{port}",
+                              "--credential", f"{orders.folder}/{holder}", check=False)
+            assert done.returncode == 0 or "may not publish" in done.stderr, done.stderr
+            return done.returncode == 0
+
+        assert may("probe", "node-up", "n1")
+        orders.published(1)
+        assert not any(may("n2", kind, "n1") for kind in ("node-up", "node-down", "node-leaving", "synced", "heartbeat"))
+        assert may("n2", "node-up", "n2", "--store", DISK)
+        orders.published(2)
+        as_node = ["--log", f"https://127.0.0.1:{port}", "--credential", f"{orders.folder}/n2"]
+        assert [each["source"] for each in orders.ask("topics", "commands", *as_node)["commands"]] == ["n1"]
+        assert orders.ask("topics", "members", *as_node)["nodes"][0]["node"] == "n1"
+        assert not may("probe", "synced", "n2") and not may("probe", "node-up", "n1", "--blank")
+        assert may("n2", "synced", "n2") and may("probe", "node-down", "n2")
+        orders.wait("orders", "node/n2=member", "node/n2=down")
+
+
+@pytest.mark.step("member-lists-console", "serving")
+def test_the_console_and_the_metrics_show_the_list():
+    with Orders() as orders, Browser() as browser:
+        orders.join("n1", "n2")
+        orders.publish("node-down", "n2")
+        address = f"127.0.0.1:{free_ports(1)[0]}"
+        serve(orders, "--listen", address)
+        for page, text in ("", "n2 is down"), ("/node/n2", "Identity"), ("/try?node=n1", "besides n1"), ("/replicas", "no groups"):
+            browser.open(f"http://{address}/#/orders{page}")
+            browser.shows(text)
+            assert not WORDS_OF_RAFT.search(browser.text())
+        with urllib.request.urlopen(f"http://{address}/metrics", timeout=PATIENCE) as metrics:
+            assert 'muster_cluster_removals{cluster="orders"} 1' in metrics.read().decode()
+
+
+@pytest.mark.step("member-lists-released", "upgrades")
+def test_a_released_manager_refuses_the_policy(muster):
+    with Muster(released.program(21)) as old:
+        old.program = muster
+        old.run("configure", "--cluster", "orders", "--membership", "events", "--no-wait")
+        wait_for("the request is in quarantine", lambda: "memberListRequested" in old.run("quarantine", "list", "-o", "json").stdout)
+        assert old.ask("clusters")["clusters"] == []
+
+
+@pytest.mark.step("member-lists-released", "upgrades")
+def test_a_released_agent_copies_but_runs_no_hook_for_an_announcement():
+    with Orders() as orders:
+        hooks, calls = orders.folder / "hooks", orders.folder / "calls"
+        hooks.mkdir()
+        scripts = {name: f"echo {name} >>{calls}" for name in ("syncGroup", "addMember", "removeMember")}
+        for name, script in (scripts | {"observe": """echo '{"blank": true, "groups": []}'"""}).items():
+            (hooks / name).write_text(f"#!/bin/sh\n{script}\n")
+            (hooks / name).chmod(0o700)
+        orders.join("n1")
+        orders.start("agent", [released.program(21), "agent", "--node", "n2", "--data", orders.folder / "n2", "--hooks", hooks])
+        orders.wait("orders", "node/n2=member")
+        orders.run("remove", "n2")
+        # The agent reads commands in order, so it has seen both announcements before this copy.
+        orders.run("add", "n2")
+        assert calls.read_text().split() == ["syncGroup"] * 2
