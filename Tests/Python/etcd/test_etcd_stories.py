@@ -125,7 +125,7 @@ class Stories(unittest.TestCase):
             story.over("refused")
             self.assertIn("the configuration changed", story.muster.text_of(leader.name))
             wait_for("the floor holds it back", lambda: any(
-                row["event"] == "stepBlocked" and "floor" in row["sentence"] for row in story.muster.journal()))
+                row["event"] == "stepBlocked" and "it must keep 3" in row["sentence"] for row in story.muster.journal()))
             self.assertIn(first.name, story.members())
 
     def test_who_returns_in_time_stays(self):

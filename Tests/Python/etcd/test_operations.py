@@ -334,7 +334,8 @@ class OperationsTests(unittest.TestCase):
                     wanted.unlink()
                 return muster.processes[-1].poll() is not None
 
-            wait_for("the upgrade is over", is_over)
+            # Each member has to be healthy for 30 seconds.
+            wait_for("the upgrade is over", is_over, seconds=3 * 30 + PATIENCE)
             self.assertEqual(muster.processes[-1].returncode, 0, (muster.folder / "upgrade.txt").read_text())
             self.assertEqual(sorted(restarted), ["e1", "e2", "e3"], "each once")
             self.assertEqual(restarted[-1], first_leader.name, "who led at the beginning is the last one")

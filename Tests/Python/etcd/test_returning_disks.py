@@ -7,6 +7,7 @@ import pathlib
 import re
 import shlex
 import shutil
+import signal
 import subprocess
 import time
 import unittest
@@ -120,12 +121,19 @@ class ReturningDiskTests(unittest.TestCase):
         """A forced recovery after a crash can cut entries from the log that the database has. A learner gets only the log."""
         with self.managed(Members(3)):
             last, *lost = self.etcd.servers
+            # Only the last entry can be cut, and only if the member has stored it before it was committed, as a leader does.
+            own = post(last.client, "maintenance/status", {})["header"]["member_id"]
+            post(self.etcd.leader().client, "maintenance/transfer-leadership", {"targetID": own})
+            for agent in self.muster.agents.values():
+                agent.send_signal(signal.SIGSTOP)
             for number in range(20):
                 post(last.client, "kv/put", {"key": "a2V5", "value": base64.b64encode(bytes([number])).decode()})
             # etcd commits its database every 100 ms.
             time.sleep(1)
             for server in self.etcd.servers:
                 server.kill()
+            for agent in self.muster.agents.values():
+                agent.send_signal(signal.SIGCONT)
             last.start(self.etcd.servers, "existing", "--force-new-cluster")
             wait_for("status names the request", lambda: "muster adopt --identity-of e1" in str(self.findings()))
             self.muster.run("adopt", "--identity-of", "e1")
