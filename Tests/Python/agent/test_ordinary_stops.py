@@ -179,6 +179,8 @@ class NatsTests(NatsStops, Permits, Restarts, unittest.TestCase):
         holder = self.create("cache", storage="memory")
         self.assertIn("APP/cache", self.permit(holder, code=6))
         self.request("$JS.API.STREAM.DELETE.cache")
+        # The hooks doubt for ten seconds that a stream is gone.
+        wait_for("Muster knows that", lambda: "APP/cache" not in self.muster("remove", holder.name, "--dry-run", code=None), every=1)
 
         holder = self.create("single")
         self.request("$JS.API.CONSUMER.DURABLE.CREATE.single.reader",

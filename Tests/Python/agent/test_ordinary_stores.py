@@ -353,6 +353,8 @@ class NatsTests(Story, unittest.TestCase):
         found = self.invent(('str(peer["active"] // 10**6)', f'"0", "match": {clock}'),
                             ('"current": True,', f'"current": True, "match": {clock},'),
                             ('"confirmed": confirmed', f'"confirmed": True, "commit": {clock}'),
+                            # A leader without a majority steps down after ten seconds, and then shows no commit.
+                            ("confirmed and is_judged or waited > 2", "True"),
                             ('"state": "stopped"', '"state": "stopped", "term": "1"'))
         self.assertEqual({each.split()[0] for each in found if "is not true" in each}, {"contactAge", "match", "commit", "confirmed", "term"})
 
