@@ -187,6 +187,7 @@ struct ScriptRunner {
             case "addNeedsAllVoters": world.capabilities.addNeedsAllVoters = true
             case "copyStopsWrites": world.capabilities.copyStopsWrites = true
             case "selfPromotes": world.capabilities.selfPromotes = true
+            case "votesOnStart": world.capabilities.votesOnStart = true
             case let word where word.hasPrefix("learners"):
                 world.capabilities.learnersMax = UInt32(word.dropFirst(8)) ?? 1
             default: break

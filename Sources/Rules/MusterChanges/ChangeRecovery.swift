@@ -132,6 +132,12 @@ struct ChangeRecovery: ComponentWithAllocator {
         {
             return .act(events)
         }
+        // The stop of a server has failed, and that server has become a member again. So it has to leave first.
+        if change.kind.isRemoval, ownedSeats.allSatisfy({ $0.group == nil }),
+            let nodeState = nodes[node], cluster.hasRejoinedWithRemovedDisk(nodeState)
+        {
+            return .act(nodeChange.eventsToEnd(nil))
+        }
         if now < retryAt, !nodeChange.hasJoiningNodeRestarted(since: retryAt - policy.stallRetry) {
             return .wait(Wait(.stalled(refusal), until: .time(retryAt)))
         }
