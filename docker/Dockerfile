@@ -3,8 +3,8 @@
 #   docker build -f docker/Dockerfile -t muster .
 FROM swift:6.3-bookworm AS build
 WORKDIR /src
-COPY scripts/setup scripts/setup
-RUN scripts/setup --for package
+COPY scripts/setup scripts/librdkafka scripts/
+RUN scripts/setup --for package && scripts/setup --for librdkafka
 COPY Package.swift CHANGELOG.md ./
 COPY Sources Sources
 COPY Tests Tests
@@ -26,6 +26,16 @@ WORKDIR /var/lib/muster
 VOLUME /var/lib/muster
 ENTRYPOINT ["muster"]
 CMD ["manager"]
+
+# A node of the example service, for the profile kafka of compose.yaml.
+FROM muster AS service
+USER root
+RUN apt-get update \
+    && apt-get install -y --no-install-recommends python3-confluent-kafka \
+    && rm -rf /var/lib/apt/lists/*
+COPY examples/service/service.py /usr/local/bin/
+USER 10001
+ENTRYPOINT ["service.py"]
 
 # The same image with Erlang, for the agent beside a broker of RabbitMQ.
 FROM muster AS rabbitmq
