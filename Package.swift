@@ -54,7 +54,7 @@ let components = [
 let logs = [
     module("Logs/MusterLog", ["MusterRuntime", "MusterModel", "MusterWire", "CLibcrypto"]),
     module("Logs/MusterSQLite", messages, ["CSQLite"]),
-    module("Logs/MusterKafka", messages, ["CLibrdkafka"]),
+    module("Logs/MusterKafka", messages, ["CLibrdkafka", "CLibcurl"]),
     module("Logs/MusterRemote", messages, ["MusterCurl", "CLibcurl"]),
     module("Logs/MusterLogChoice", messages, ["MusterSQLite", "MusterKafka", "MusterRemote"]),
 ]
@@ -68,7 +68,8 @@ let manager = [
 let agents = [
     module("Agents/MusterAgent", messages, ["MusterLogChoice", "MusterCurl", "CLibcurl"]),
     module("Agents/MusterEtcd", messages, ["MusterAgent", "CLibcrypto"]),
-    module("Agents/MusterKraft", messages, ["MusterAgent", "MusterCurl", "CLibcurl"]),
+    module(
+        "Agents/MusterKraft", messages, ["MusterAgent", "MusterKafka", "MusterCurl", "CLibcurl"]),
     module(
         "Agents/MusterRabbit", messages, ["MusterAgent", "CErlangSources"],
         exclude: ["Erlang/broker", "Erlang/caller.erl", "CErlangSources"]),

@@ -61,7 +61,9 @@ struct ReferenceTests {
 
     @Test func `version, options, completion and man produce their output`() async throws {
         try await Scene.with { scene in
-            #expect(try await scene.muster("version").out == "muster \(Release.version)\n")
+            #expect(
+                try await scene.muster("version").out.hasPrefix(
+                    "muster \(Release.version)\n\nlibrdkafka 2."))
             #expect(try await scene.muster("--version").out == "muster \(Release.version)\n")
             #expect(try await scene.muster("options").out.contains("--output"))
             for shell in ["bash", "zsh", "fish"] {

@@ -122,7 +122,8 @@ struct LineParserTests {
         }
         let process = TestProcess()
         #expect(await process.run("version -o jsonl") == .ok)
-        #expect(process.output == #"{"program":"fleet 1.2.3","version":"1.2.3"}"# + "\n")
+        #expect(
+            process.output == #"{"program":"fleet 1.2.3","version":"1.2.3","libraries":[]}"# + "\n")
     }
 
     @Test func `a flag that is a setting accepts the prefix no-`() async {

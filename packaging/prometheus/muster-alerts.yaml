@@ -42,13 +42,13 @@ groups:
           description: "`muster status` names the cause. See `muster help journalDamaged`, `muster help inputsLost`, `muster help noManager`."
           runbook_url: file:///usr/share/muster/alerts.md#musterdecisionssuspended
       - alert: MusterNoManager
-        expr: sum without (cluster, code, severity) (muster_findings{code=~"noManager|decisionsLate|logFull"}) > 0
+        expr: sum without (cluster, code, severity) (muster_findings{code=~"noManager|decisionsLate|logFull|kafkaFault"}) > 0
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: "No manager runs or can write to the log, or decisions are overdue."
-          description: "`muster status` names the cause. See `muster help noManager`, `muster help decisionsLate`, `muster help logFull`."
+          description: "`muster status` names the cause. See `muster help noManager`, `muster help decisionsLate`, `muster help logFull`, `muster help kafkaFault`."
           runbook_url: file:///usr/share/muster/alerts.md#musternomanager
       - alert: MusterMajorityLost
         expr: sum without (code, problem, severity) (muster_symptoms{severity="outage",problem=""}) > 0

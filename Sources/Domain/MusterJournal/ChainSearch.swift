@@ -51,7 +51,7 @@ package struct ChainSearch {
         anchors[0] = Anchor(sequence: 0, offset: start, previous: .zero)
         let end = head.sequence.value + 1
         anchors[end] = Anchor(sequence: end, offset: headOffset.value + 1, previous: head.hash)
-        return try await log.withReader { reader -> [HistoryEntry]? in
+        return try await log.withReader(for: .history) { reader -> [HistoryEntry]? in
             for number in wanted.map(\.value).sorted(by: >) where found[number] == nil {
                 guard number > 0, number <= head.sequence.value,
                     try await look(for: number, reader, &anchors, &found, wantedSet)

@@ -145,7 +145,7 @@ package struct ProjectionLoader {
         _ log: any EventLog, _ ranges: SortedMap<Int32, Range<Offset>>,
         _ projection: inout Projection
     ) async throws {
-        try await log.withReader { reader in
+        try await log.withReader(for: .history) { reader in
             var open: [Int32: Offset] = [:]
             var total: UInt64 = 0
             for (partition, range) in ranges {

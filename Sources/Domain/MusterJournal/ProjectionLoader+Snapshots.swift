@@ -164,7 +164,7 @@ extension ProjectionLoader {
             return value.map { [offset: SHA256.hash(of: $0)] } ?? [:]
         }
         guard var position = wanted.first else { return [:] }
-        return try await log.withReader { reader in
+        return try await log.withReader(for: .history) { reader in
             var found: [Offset: Hash] = [:]
             reader.assign(place, from: position)
             while let next = wanted.first {

@@ -50,7 +50,7 @@ package struct TimelineReader {
             .map {
                 Track(partition: $0.key, end: $0.value.upperBound, position: $0.value.lowerBound)
             }
-        try await log.withReader { reader in
+        try await log.withReader(for: .history) { reader in
             var timeline = TimelineReader(log: log, reader: reader, tracks: tracks)
             while let run = try await timeline.next() { try body(run) }
         }

@@ -245,7 +245,7 @@ package struct ConsoleServer: Sendable {
         case .listening: .readiness(false, isVerbose, "the newest heartbeats are being read")
         case .following:
             logEndpoint?.trouble.map { .readiness(false, isVerbose, $0) }
-                ?? suspension.readiness(isVerbose: isVerbose)
+                ?? suspension.readiness(isVerbose: isVerbose, log.faults)
         case .failing(let error, let since):
             .readiness(false, isVerbose, "since \(Messages.moment(since)): \(error.message.text)")
         }

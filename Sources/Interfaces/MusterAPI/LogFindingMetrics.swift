@@ -1,4 +1,5 @@
 package import MusterHTTP
+import MusterLog
 package import MusterManager
 
 /// The judgement of the log as metrics. Managers and consoles have the same.
@@ -16,13 +17,24 @@ package struct LogFindingMetrics {
         let isSuspended = findings.contains { $0.weight == LogJudgement.Weight.suspends.rawValue }
         page.add(
             "muster_log_suspended", .gauge,
-            "Whether a broken journal, hidden inputs or lost ownership suspend decisions.",
+            "Whether a broken journal, too few replicas, hidden inputs or lost ownership suspend decisions.",
             isSuspended ? 1 : 0)
         page.add(
             "muster_log_findings", .gauge, "What is wrong with the log itself, by aspect.",
             LogJudgement.Aspect.allCases.map { aspect in
                 let count = findings.count { $0.aspect == aspect.rawValue }
                 return .init(["aspect": aspect.rawValue], Double(count))
+            })
+    }
+}
+
+extension MetricsPage {
+    mutating func add(_ faults: [BrokerFault]) {
+        add(
+            "muster_kafka_fault", .gauge,
+            "Whether Kafka has recently not served this process, by cause.",
+            BrokerFault.Cause.allCases.map { cause in
+                .init(["cause": cause.rawValue], faults.contains { $0.cause == cause } ? 1 : 0)
             })
     }
 }

@@ -16,6 +16,8 @@ package final class MonitoringServer: Sendable {
     /// When the log answered last; nil if it is not watched.
     private let answered = Mutex<ContinuousClock.Instant?>(nil)
 
+    private let watched = Mutex<(any EventLog)?>(nil)
+
     /// How long the log may be silent before the process is not ready.
     private static let silenceMax: Duration = .seconds(10)
 
@@ -70,6 +72,7 @@ package final class MonitoringServer: Sendable {
 
     /// Asks the log every few seconds until the task is cancelled.
     private func watch(_ log: any EventLog) async {
+        watched.withLock { $0 = log }
         answered.withLock { $0 = .now }
         while !Task.isCancelled {
             // A log that does not answer says nothing, or it takes long.
@@ -82,17 +85,23 @@ package final class MonitoringServer: Sendable {
     private func answer(_ request: HTTPRequest) -> HTTPResponse {
         let silence = answered.withLock { $0 }.map { .now - $0 } ?? Duration.zero
         let hasBegun = isReady.withLock { $0 }
-        let suspended = suspension.withLock { $0 }
+        let faults = watched.withLock { $0 }?.faults ?? []
+        // The silence of the log has its own limit.
+        let fault = faults.first { $0.cause.stopsWork && $0.cause != .unreachable }
+        let suspended = fault?.cause.summary ?? suspension.withLock { $0 }
         let isReady = hasBegun && silence <= Self.silenceMax && suspended == nil
         switch router.route(request) {
         case .answer(let response): return response
         case .readiness(let isVerbose):
             let silent = hasBegun ? "the log does not answer" : "the log has not answered yet"
-            return .readiness(isReady, isVerbose, isReady ? "at work" : suspended ?? silent)
+            let work = ["at work"] + faults.filter { !$0.cause.stopsWork }.map(\.cause.summary)
+            return .readiness(
+                isReady, isVerbose, isReady ? work.joined(separator: "; ") : suspended ?? silent)
         case .metrics:
             var page = MetricsPage()
             process.write(to: &page)
             page.add("muster_ready", .gauge, "Whether the process is at work.", isReady ? 1 : 0)
+            page.add(faults)
             write(&page)
             return HTTPResponse(200, "text/plain; version=0.0.4", page.text)
         case .server, .openAPI, .query, .request, .events, .publish, .log:

@@ -17,11 +17,14 @@ extension SharedLog {
             "muster_log_readable", .gauge,
             "Whether the log answers and the projection is up to date.",
             isFollowing ? 1 : 0)
+        page.add(faults)
         let decided = counts.withLock { $0 }
         page.add(
             "muster_decided_events_total", .counter,
             "Decided events since the start of this process, by kind.",
             decided.sorted { $0.key < $1.key }.map { .init(["event": $0.key], Double($0.value)) })
+        // Requests to such brokers would take longer than Prometheus waits.
+        if !isFollowing, faults.contains(where: \.cause.stopsWork) { return }
         // Without a projection there are no further metrics.
         guard let status = try? await results(of: CommandInput("status"), by: program).values.first,
             let states = try? await projection().clusters

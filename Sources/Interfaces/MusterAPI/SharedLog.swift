@@ -46,6 +46,8 @@ package actor SharedLog {
     private var evidence: [ClusterID: Evidence] = [:]
     /// Whether the evidence contains all inputs that the log had when reading last began.
     private var hasHeard = false
+    /// The cause of the last failure, if it was one of Kafka.
+    private var lastCause: BrokerFault.Cause?
     private let inputs = InputReader()
     package nonisolated let survey = HealthSurvey()
 
@@ -65,6 +67,8 @@ package actor SharedLog {
     }
 
     package nonisolated var condition: Condition { state.withLock { $0 } }
+
+    nonisolated var faults: [BrokerFault] { opened.withLock { $0 }?.faults ?? [] }
 
     private static var now: Timestamp { Timestamp(milliseconds: SystemClock.wallMilliseconds()) }
 
@@ -187,11 +191,16 @@ package actor SharedLog {
             CommandError.of(error) as? CommandError
             ?? CommandError(.unreachable, "\(String(describing: error))")
         let isNew = state.withLock { state in
-            if case .failing = state { return false }
+            if case .failing(_, let since) = state {
+                state = .failing(failure, since: since)
+                return false
+            }
             state = .failing(failure, since: Self.now)
             return true
         }
-        if isNew {
+        let cause =
+            if case LogError.brokers(_, let fault) = error { fault.cause } else { lastCause }
+        if exchange(&lastCause, with: cause) != cause || isNew {
             logger.warning(
                 "the log cannot be read, and is tried again: \(failure.message.text)")
         }

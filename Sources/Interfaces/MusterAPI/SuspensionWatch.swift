@@ -1,4 +1,5 @@
 import MusterHTTP
+import MusterLog
 import MusterLogChoice
 import MusterManager
 import MusterModel
@@ -20,12 +21,14 @@ final class SuspensionWatch: Sendable {
 
     /// Only a broken journal makes the server unready. While inputs are hidden or partitions have no
     /// manager, people need the console and agents need the log. Everybody may ask, so the answer has no names.
-    func readiness(isVerbose: Bool) -> HTTPResponse {
+    func readiness(isVerbose: Bool, _ faults: [BrokerFault]) -> HTTPResponse {
         guard let first = latest.withLock({ $0?.suspensions.first }) else {
-            return .readiness(true, isVerbose, "the projection is up to date")
+            let facts = ["the projection is up to date"] + faults.map(\.cause.summary)
+            return .readiness(true, isVerbose, facts.joined(separator: "; "))
         }
         return .readiness(
             first.aspect != .journal, isVerbose,
-            "decisions are suspended (\(first.aspect.rawValue)); `muster status` says why")
+            "decisions are suspended (\(first.fault?.summary ?? first.aspect.rawValue)); `muster status` says why"
+        )
     }
 }

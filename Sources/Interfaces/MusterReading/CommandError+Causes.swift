@@ -25,6 +25,7 @@ extension CommandError {
                 .topicMissing, .closed, .tooLarge, .offsetOutOfRange, .refused, .replaced:
                 .unreachable
             case .permission: .notPermitted
+            case .brokers(_, let fault): fault.cause == .login ? .notPermitted : .unreachable
             case .badURL, .badProperty, .unreadable: .usage
             case .topicDiffers, .topicUnsafe: .conflict
             case .badCopy: .altered

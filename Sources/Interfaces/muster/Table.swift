@@ -1,5 +1,6 @@
 package import MusterAPI
 package import MusterCommandLine
+import MusterLogChoice
 import MusterModel
 import MusterWire
 
@@ -11,7 +12,7 @@ package enum Table {
     /// The program as parser, help, completion, manual and reference know it.
     package static let program: Program = Program(
         "muster", "manages the membership of clustered services and explains its decisions",
-        version: Release.version,
+        version: Release.version, libraries: [LogChoice.kafkaLibrary],
         discussion: """
             Nodes and services publish facts, such as starts, stops and the state of their groups. \
             A manager derives the membership from these facts. It issues commands to add, \
@@ -22,7 +23,10 @@ package enum Table {
         examples: [
             .init("status", "show the health of all clusters"), .init("nodes", "list the nodes"),
         ],
-        options: [CommonOptions.log, CommonOptions.credential, CommonOptions.kafka],
+        options: [
+            CommonOptions.log, CommonOptions.credential, CommonOptions.kafka,
+            CommonOptions.kafkaProperties,
+        ],
         sections: [
             .init(
                 "Run",

@@ -13,7 +13,8 @@ import Synchronization
 /// calls that are not thread-safe (batch reading, assignment).
 final class KafkaClient: @unchecked Sendable {
     let handle: OpaquePointer
-    let options: KafkaOptions
+    var settings: KafkaSettings { listener.settings }
+    var options: KafkaOptions { settings.options }
     private let listener: Listener
     /// The addresses of librdkafka's topic handles, which any thread may use. As long as a topic
     /// handle exists, librdkafka requests the metadata of the topic repeatedly. Therefore topics
@@ -26,53 +27,69 @@ final class KafkaClient: @unchecked Sendable {
         @Sendable (OpaquePointer, Bool, UnsafeMutablePointer<rd_kafka_topic_partition_list_t>?)
         -> Void
 
-    /// The state that librdkafka's callbacks change. The `opaque` of the handle points to it.
+    /// What librdkafka's callbacks use. The `opaque` of the handle points to it.
     private final class Listener: Sendable {
-        let connection = Mutex(KafkaConnectionState())
+        let settings: KafkaSettings
         let onRebalance: Rebalance?
 
-        init(onRebalance: Rebalance?) { self.onRebalance = onRebalance }
+        init(_ settings: KafkaSettings, onRebalance: Rebalance?) {
+            self.settings = settings
+            self.onRebalance = onRebalance
+        }
+
+        static func at(_ opaque: UnsafeMutableRawPointer?) -> Listener? {
+            opaque.map { Unmanaged.fromOpaque($0).takeUnretainedValue() }
+        }
     }
 
     /// - Parameters:
-    ///   - settings: the properties that this client needs. They override the defaults, and the
+    ///   - own: the properties that this client needs. They override the defaults, and the
     ///     user's properties override them.
     ///   - onRebalance: called while a member of a group polls.
     /// - Throws: `badProperty` if librdkafka rejects a property.
     init(
-        _ type: rd_kafka_type_t, _ options: KafkaOptions, _ settings: [(String, String)],
+        _ type: rd_kafka_type_t, _ settings: KafkaSettings, _ own: [(String, String)],
         onRebalance: Rebalance? = nil
     ) throws(LogError) {
-        self.options = options
-        listener = Listener(onRebalance: onRebalance)
+        listener = Listener(settings, onRebalance: onRebalance)
         guard let conf = rd_kafka_conf_new() else {
-            throw .unavailable(log: options.url, reason: "not enough memory for a Kafka client")
+            throw .unavailable(
+                log: settings.options.url, reason: "not enough memory for a Kafka client")
         }
-        let user = options.properties.map { ($0.name, $0.value) }
-        let all = KafkaClient.defaults(options) + settings + user
+        let known = (Self.defaults(settings.options) + own).filter { KafkaLibrary.knows($0.0) }
         var buffer = [CChar](repeating: 0, count: 512)
-        for (name, value) in all
+        for (name, value) in known + settings.properties.map({ ($0.name, $0.value) })
         where rd_kafka_conf_set(conf, name, value, &buffer, buffer.count) != RD_KAFKA_CONF_OK {
             rd_kafka_conf_destroy(conf)
-            // librdkafka's message may quote the value.
-            let isSecret = KafkaOptions.secrets.contains(name)
+            let isLacking = name.hasPrefix("sasl.oauthbearer.") && !KafkaLibrary.hasTokens
             throw .badProperty(
                 name,
-                reason: isSecret ? "librdkafka rejects its value" : KafkaClient.text(buffer))
+                reason: isLacking
+                    ? KafkaLibrary.lackOfTokens : settings.withoutSecrets(Self.text(buffer)))
         }
         // Owner: this object, which lives longer than the handle.
         rd_kafka_conf_set_opaque(conf, Unmanaged.passUnretained(listener).toOpaque())
-        rd_kafka_conf_set_log_cb(conf) { _, _, _, _ in }
-        rd_kafka_conf_set_error_cb(conf) { _, code, reason, opaque in
-            guard let opaque, let reason else { return }
-            let listener = Unmanaged<Listener>.fromOpaque(opaque).takeUnretainedValue()
-            listener.connection.withLock { $0.note(code, String(cString: reason)) }
+        // Called on librdkafka's own threads, so it also works for a client that nobody polls.
+        rd_kafka_conf_set_log_cb(conf) { client, level, facility, text in
+            guard let client, let facility, let text else { return }
+            Listener.at(rd_kafka_opaque(client))?.settings.hear(
+                String(cString: text), facility: String(cString: facility), level: level)
+        }
+        rd_kafka_conf_set_error_cb(conf) { _, code, text, opaque in
+            // The log has the failures of connections, but not those of a request for a token.
+            guard code == RD_KAFKA_RESP_ERR__AUTHENTICATION.rawValue, let text,
+                let settings = Listener.at(opaque)?.settings
+            else { return }
+            settings.connections.noteIfAboutToken(settings.withoutSecrets(String(cString: text)))
+        }
+        rd_kafka_conf_set_throttle_cb(conf) { _, _, broker, milliseconds, opaque in
+            Listener.at(opaque)?.settings.connections.noteThrottle(
+                of: .milliseconds(milliseconds), by: broker)
         }
         if type == RD_KAFKA_PRODUCER { rd_kafka_conf_set_dr_msg_cb(conf, KafkaProducer.delivered) }
         if onRebalance != nil {
             rd_kafka_conf_set_rebalance_cb(conf) { client, code, partitions, opaque in
-                guard let opaque, let client else { return }
-                let listener = Unmanaged<Listener>.fromOpaque(opaque).takeUnretainedValue()
+                guard let listener = Listener.at(opaque), let client else { return }
                 let isAssigned = code == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS
                 listener.onRebalance?(client, isAssigned, partitions)
             }
@@ -90,7 +107,11 @@ final class KafkaClient: @unchecked Sendable {
             // Otherwise tokens would be requested only while this process polls the client.
             if usesTokens { rd_kafka_conf_enable_sasl_queue(conf, 1) }
             guard let handle = rd_kafka_new(type, conf, &buffer, buffer.count) else {
-                throw LogError.badProperty(nil, reason: text(buffer))
+                // The path of a copy in memory means nothing to the user.
+                throw LogError.badProperty(
+                    nil,
+                    reason: text(buffer).replacing(#/ /proc/self/fd/\d+:/#, with: "").replacing(
+                        "mac verify failure", with: "the password is wrong"))
             }
             if usesTokens {
                 rd_kafka_error_destroy(rd_kafka_sasl_background_callbacks_enable(handle))
@@ -123,13 +144,11 @@ final class KafkaClient: @unchecked Sendable {
         [
             ("bootstrap.servers", options.servers), ("client.id", "muster"),
             ("socket.nagle.disable", "true"), ("reconnect.backoff.max.ms", "1000"),
-            ("topic.metadata.refresh.fast.interval.ms", "100"), ("log.connection.close", "false"),
+            ("topic.metadata.refresh.fast.interval.ms", "100"), ("enable.metrics.push", "false"),
+            // The cause of a failed connection must be known before a request gives up.
+            ("socket.connection.setup.timeout.ms", "8000"), ("log.thread.name", "false"),
             ("allow.auto.create.topics", "false"),
         ]
-    }
-
-    static var library: String {
-        "librdkafka \(rd_kafka_version_str().map { String(cString: $0) } ?? "")"
     }
 
     /// The text that librdkafka wrote to a buffer, without a line feed at the end.
@@ -181,30 +200,27 @@ final class KafkaClient: @unchecked Sendable {
                     + name(of: place.topic))
         case RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED,
             RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED,
-            RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED, RD_KAFKA_RESP_ERR__AUTHENTICATION,
-            RD_KAFKA_RESP_ERR_SASL_AUTHENTICATION_FAILED:
-            return .permission(log: url, reason: reason(for: code))
-        default:
-            return .unavailable(log: url, reason: reason(for: code))
-        }
-    }
-
-    private func reason(for code: rd_kafka_resp_err_t) -> String {
-        let connection = listener.connection.withLock { $0 }
-        switch code {
+            RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED:
+            return .permission(log: url, reason: Self.name(of: code))
+        case RD_KAFKA_RESP_ERR_NOT_ENOUGH_REPLICAS,
+            RD_KAFKA_RESP_ERR_NOT_ENOUGH_REPLICAS_AFTER_APPEND:
+            return .brokers(
+                log: url,
+                BrokerFault(.replicas, "the topic \(name(of: place.topic)) accepts no records"))
         case RD_KAFKA_RESP_ERR__TRANSPORT, RD_KAFKA_RESP_ERR__TIMED_OUT,
+            RD_KAFKA_RESP_ERR__TIMED_OUT_QUEUE,
             RD_KAFKA_RESP_ERR__MSG_TIMED_OUT, RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN,
-            RD_KAFKA_RESP_ERR__AUTHENTICATION:
-            if !connection.reason.isEmpty { return connection.reason }
-            return "no answer within \(options.timeout)"
+            RD_KAFKA_RESP_ERR__AUTHENTICATION, RD_KAFKA_RESP_ERR__RESOLVE, RD_KAFKA_RESP_ERR__SSL:
+            return settings.connections.likeliestFault.map { .brokers(log: url, $0) }
+                ?? .unavailable(log: url, reason: "no answer within \(options.timeout)")
         default:
-            return KafkaClient.name(of: code)
+            return .unavailable(log: url, reason: Self.name(of: code))
         }
     }
 
     // MARK: Waiting for an answer
 
-    /// Repeats a request until it succeeds or the time-out ends. Rejected credentials and errors
+    /// Repeats a request until it succeeds or the time-out ends. A refused first login and errors
     /// that are not about the connection end it at once.
     ///
     /// - Parameter request: gets the number of milliseconds that it may take.
@@ -217,14 +233,12 @@ final class KafkaClient: @unchecked Sendable {
             let code = request(min(turn, Int32(clamping: max(left, 1))))
             turn *= 2
             poll()
-            if code == RD_KAFKA_RESP_ERR_NO_ERROR {
-                // The brokers have answered.
-                return listener.connection.withLock { $0 = KafkaConnectionState() }
-            }
+            if code == RD_KAFKA_RESP_ERR_NO_ERROR { return settings.connections.noteAnswer() }
             let isLate =
                 code == RD_KAFKA_RESP_ERR__TIMED_OUT || code == RD_KAFKA_RESP_ERR__TRANSPORT
-            let connection = listener.connection.withLock { $0 }
-            if connection.isRejected { throw error(RD_KAFKA_RESP_ERR__AUTHENTICATION) }
+            if let fault = settings.connections.likeliestFault, fault.isFinal {
+                throw .brokers(log: options.url, fault)
+            }
             let took = ContinuousClock.now - start
             if !isLate || took >= options.timeout { throw error(code) }
         }

@@ -2,20 +2,19 @@ import CLibrdkafka
 import MusterLog
 import MusterModel
 import MusterRuntime
+import Synchronization
 
 /// The consumers of one reader: one for inputs, which returns only committed records, and one for
 /// the records of managers, committed or not. Used by one thread at a time.
 final class KafkaConsumers: @unchecked Sendable {
     private let bell: WakePipe
-    private let query: KafkaQuery
-    private let fetchWait: Int
+    private var query: KafkaQuery
+    private let purpose: ReaderPurpose
     /// The key is whether the consumer reads input topics.
-    private var consumers: [Bool: Consumer] = [:]
+    private var consumers: [Bool: KafkaConsumer] = [:]
     private var parts: [TopicPartition: Part] = [:]
     /// Whether the consumer of the input topics is read first. This alternates.
     private var isInputFirst = false
-    /// The number of partitions of each topic, according to the last answer of the brokers.
-    private var known: [Topic: Int32] = [:]
 
     /// An assigned partition.
     private struct Part {
@@ -33,61 +32,20 @@ final class KafkaConsumers: @unchecked Sendable {
 
     private static let drainMax = 4096
 
-    /// - Parameter fetchWait: how many milliseconds a broker may delay its answer if there are no
-    ///   new records. A partition that is assigned in this time has to wait for the answer.
-    init(_ query: KafkaQuery, bell: WakePipe, fetchWait: Int = 50) {
+    init(_ query: KafkaQuery, bell: WakePipe, for purpose: ReaderPurpose) {
         self.bell = bell
         self.query = query
-        self.fetchWait = fetchWait
+        self.purpose = purpose
     }
 
-    /// A consumer with one queue for all its partitions.
-    private final class Consumer {
-        let client: KafkaClient
-        let queue: OpaquePointer
-
-        /// How much of one partition librdkafka fetches in advance.
-        static let aheadRecords = 100_000
-        static let aheadBytes = 32 << 20
-
-        /// - Parameter bell: rung when the empty queue gets a record.
-        init(
-            _ options: KafkaOptions, isolation: String, fetchWait: Int, bell: WakePipe
-        ) throws(LogError) {
-            client = try KafkaClient(
-                RD_KAFKA_CONSUMER, options,
-                [
-                    ("isolation.level", isolation), ("auto.offset.reset", "error"),
-                    ("check.crcs", "true"), ("enable.partition.eof", "true"),
-                    ("fetch.wait.max.ms", "\(fetchWait)"),
-                    ("fetch.error.backoff.ms", "100"),
-                    ("queued.min.messages", "\(Self.aheadRecords)"),
-                    ("queued.max.messages.kbytes", "\(Self.aheadBytes >> 10)"),
-                    ("fetch.message.max.bytes", "4194304"),
-                    ("fetch.max.bytes", "\(32 << 20)"),
-                    ("receive.message.max.bytes", "100000000"),
-                ])
-            queue = rd_kafka_queue_new(client.handle)
-            var byte: UInt8 = 1
-            rd_kafka_queue_io_event_enable(queue, bell.rope, &byte, 1)
-        }
-
-        /// Makes librdkafka continue to fetch a partition.
-        ///
-        /// librdkafka stops fetching when it has fetched enough in advance. It checks this again
-        /// only when the broker's thread has work, or after a second. The smallest possible request
-        /// gives that thread work.
-        func fetchOn(_ partition: TopicPartition) {
-            let list = rd_kafka_topic_partition_list_new(1)
-            let entry = rd_kafka_topic_partition_list_add(
-                list, client.name(of: partition.topic), partition.partition)
-            entry?.pointee.offset = Int64(RD_KAFKA_OFFSET_END)
-            // Only the request matters. Without an answer, fetching continues after a second.
-            _ = rd_kafka_offsets_for_times(client.handle, list, 100)
-            rd_kafka_topic_partition_list_destroy(list)
-        }
-
-        deinit { rd_kafka_queue_destroy(queue) }
+    /// Continues with the clients of renewed settings, at the same positions.
+    func move(to renewed: KafkaQuery) {
+        if renewed === query { return }
+        let fetched = parts.filter(\.value.isFetched).keys
+        for partition in fetched { stop(partition) }
+        consumers = [:]
+        query = renewed
+        for partition in fetched { start(partition) }
     }
 
     // MARK: Positions
@@ -195,6 +153,7 @@ final class KafkaConsumers: @unchecked Sendable {
 
     /// librdkafka reports no error if an existing topic does not have the partition.
     private func check(_ partition: TopicPartition) throws(LogError) {
+        var known = query.latestCounts.withLock { $0 }
         if partition.partition < known[partition.topic] ?? 0 { return }
         do throws(LogError) {
             known = try query.partitionCounts()
@@ -208,11 +167,9 @@ final class KafkaConsumers: @unchecked Sendable {
         }
     }
 
-    private func consumer(for topic: Topic) throws(LogError) -> Consumer {
+    private func consumer(for topic: Topic) throws(LogError) -> KafkaConsumer {
         if let known = consumers[topic.isInput] { return known }
-        let isolation = topic.isInput ? "read_committed" : "read_uncommitted"
-        let new = try Consumer(
-            query.options, isolation: isolation, fetchWait: fetchWait, bell: bell)
+        let new = try KafkaConsumer(query, for: purpose, isForInputs: topic.isInput, bell: bell)
         consumers[topic.isInput] = new
         return new
     }
@@ -258,7 +215,9 @@ final class KafkaConsumers: @unchecked Sendable {
     }
 
     /// - Returns: the number of messages, including those without a record.
-    private func drain(_ consumer: Consumer, max: Int, into batches: inout [RecordBatch]) -> Int {
+    private func drain(_ consumer: KafkaConsumer, max: Int, into batches: inout [RecordBatch])
+        -> Int
+    {
         typealias Message = UnsafeMutablePointer<rd_kafka_message_t>
         return withUnsafeTemporaryAllocation(of: Message?.self, capacity: max) { found in
             let count = rd_kafka_consume_batch_queue(consumer.queue, 0, found.baseAddress, max)
@@ -296,7 +255,7 @@ final class KafkaConsumers: @unchecked Sendable {
 
     private func batch(
         _ messages: KafkaMessages, _ range: Range<Int>, of partition: TopicPartition,
-        _ consumer: Consumer
+        _ consumer: KafkaConsumer
     ) -> RecordBatch? {
         guard var part = parts[partition], part.isFetched else { return nil }
         var views: [RecordView] = []
@@ -334,8 +293,8 @@ final class KafkaConsumers: @unchecked Sendable {
         part.taken.records += views.count
         part.taken.bytes += bytes
         // At this point about half of the records fetched in advance are still unread.
-        if part.taken.records > Consumer.aheadRecords / 2
-            || part.taken.bytes > Consumer.aheadBytes / 2
+        if part.taken.records > KafkaConsumer.aheadRecords / 2
+            || part.taken.bytes > KafkaConsumer.aheadBytes / 2
         {
             part.taken = (0, 0)
             consumer.fetchOn(partition)

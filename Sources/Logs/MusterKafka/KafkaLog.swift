@@ -5,10 +5,10 @@ import Synchronization
 
 /// The log on Apache Kafka. It uses librdkafka.
 package final class KafkaLog: EventLog {
-    package var url: String { query.options.url }
+    package let url: String
     package let producerReplacements: AsyncStream<Void>
 
-    private let query: KafkaQuery
+    private let access: KafkaAccess
     private let producer: KafkaProducer
     private let replacements: AsyncStream<Void>.Continuation
     private let state = Mutex(State())
@@ -25,59 +25,69 @@ package final class KafkaLog: EventLog {
         }
     }
 
-    private init(_ query: KafkaQuery, known: Set<Topic>) {
-        self.query = query
+    private init(_ access: KafkaAccess, known: Set<Topic>) {
+        self.access = access
+        url = access.query.options.url
         let (stream, replacements) = AsyncStream.makeStream(
             of: Void.self, bufferingPolicy: .bufferingNewest(1))
         (producerReplacements, self.replacements) = (stream, replacements)
-        producer = KafkaProducer(query, known: known) { replacements.yield() }
+        producer = KafkaProducer(access, known: known) { replacements.yield() }
     }
 
     /// Connects to the brokers of a URL.
     ///
     /// - Parameters:
-    ///   - properties: the properties of librdkafka; nil: those of the environment variables.
-    ///   - mustExist: whether it is an error if none of the topics exists. Callers that only read
-    ///     set it.
+    ///   - client: nil: the settings of the environment variables.
+    ///   - mustExist: whether it is an error if none of the topics exists.
     /// - Throws: the errors of `open(_:)` with options, and `badURL`.
     package static func open(
-        _ url: String, properties: [(name: String, value: String)]? = nil, mustExist: Bool = false
+        _ url: String, as client: KafkaClientChoice? = nil, mustExist: Bool = false
     ) async throws(LogError) -> KafkaLog {
         var options = try KafkaOptions(url: url)
-        if let properties {
-            for (name, value) in properties { try options.set(name, value) }
-        } else {
-            try options.takeProperties(from: environment())
-        }
+        try options.take(client ?? KafkaClientChoice(environment: environment()))
         return try await open(options, mustExist: mustExist)
     }
 
     /// Connects, and sends one request to the brokers to find configuration errors early.
     ///
-    /// - Throws: `unavailable` if no broker answers within the time-out; `permission`;
+    /// - Throws: `brokers` or `unavailable` if no broker answers within the time-out; `permission`;
     ///   `badProperty` if librdkafka rejects a property; `missing` if `mustExist` is set and no
     ///   topic exists.
     package static func open(
         _ options: KafkaOptions, mustExist: Bool = false
     ) async throws(LogError) -> KafkaLog {
-        let query = try KafkaQuery(options)
+        let query = try KafkaQuery(KafkaSettings(options))
         let counts = try await query.ask { () throws(LogError) in
             let counts = try query.partitionCounts()
             if counts.isEmpty, mustExist { try query.failForMissingTopics() }
             return counts
         }
-        let log = KafkaLog(query, known: Set(counts.keys))
-        if !mustExist { log.producer.start() }
+        let log = KafkaLog(KafkaAccess(query), known: Set(counts.keys))
+        if !mustExist { log.prepareForAppends() }
         return log
     }
+
+    /// Creates the producer early, so that the first append does not wait for it.
+    package func prepareForAppends() { producer.start() }
+
+    package var faults: [BrokerFault] { access.faults }
 
     package func submit(_ record: NewRecord, completion: @escaping AppendCompletion) {
         producer.submit((record, completion))
     }
 
     package func makeReader() async throws(LogError) -> any LogReader {
+        try await reader(for: .following)
+    }
+
+    /// Such a reader borrows the clients of the requests.
+    package func makeHistoryReader() async throws(LogError) -> any LogReader {
+        try await reader(for: .history)
+    }
+
+    private func reader(for purpose: ReaderPurpose) async throws(LogError) -> any LogReader {
         try check()
-        let reader = KafkaReader(query)
+        let reader = KafkaReader(access, for: purpose)
         let isClosed = state.withLock { state in
             state.tidy()
             state.readers.append(reader)
@@ -108,7 +118,7 @@ package final class KafkaLog: EventLog {
         try await ask { query throws(LogError) in try query.heldBack(partition, since: moment) }
     }
 
-    package var library: String { KafkaClient.library }
+    package var library: String { KafkaLibrary.name }
 
     package func createTopics(_ topics: [TopicSettings]) async throws(LogError) {
         try await ask { query throws(LogError) in try query.create(topics) }
@@ -129,7 +139,9 @@ package final class KafkaLog: EventLog {
 
     /// Asks the brokers for the topics and all their settings that matter to Muster.
     package func inspect() async throws(LogError) -> LogReport {
-        try await ask { query throws(LogError) in try query.inspect() }
+        let (report, shortage) = try await ask { query throws(LogError) in try query.inspect() }
+        access.note(shortage, in: .inspecting)
+        return report
     }
 
     /// Asks the brokers only which topics exist.
@@ -150,7 +162,7 @@ package final class KafkaLog: EventLog {
             return !state.isClosed
         }
         if isTaken {
-            membership.start(query.options, group: group, beside: producer) { [weak self] in
+            membership.start(access, group: group, beside: producer) { [weak self] in
                 self?.fail($0)
             }
         } else {
@@ -175,7 +187,7 @@ package final class KafkaLog: EventLog {
         for membership in memberships { await membership.end() }
         await producer.close()
         for reader in readers { await reader.close() }
-        await query.end()
+        await access.close()
         replacements.finish()
     }
 
@@ -189,8 +201,23 @@ package final class KafkaLog: EventLog {
         _ request: @escaping @Sendable (KafkaQuery) throws(LogError) -> Answer
     ) async throws(LogError) -> Answer {
         try check()
-        return try await query.ask(onTopicQueue: isAboutTopics) { [query] () throws(LogError) in
-            try request(query)
+        let work: KafkaAccess.Work = isAboutTopics ? .listing : .asking
+        return try await access.query.ask(onTopicQueue: isAboutTopics) {
+            [access] () throws(LogError) in
+            while true {
+                // The settings may be renewed while a request waits or runs.
+                let query = access.query
+                do throws(LogError) {
+                    let answer = try request(query)
+                    access.note(nil, in: work)
+                    return answer
+                } catch {
+                    guard error.isTransient else { throw error }
+                    if !access.isCurrent(query.client) { continue }
+                    access.note(error.fault, in: work)
+                    throw error
+                }
+            }
         }
     }
 

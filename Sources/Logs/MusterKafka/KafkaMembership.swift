@@ -21,40 +21,41 @@ final class KafkaMembership: Sendable {
     ///     errors are reported, too.
     ///   - refused: called with the error after each attempt that the brokers reject.
     func start(
-        _ options: KafkaOptions, group: String, beside producer: KafkaProducer,
+        _ access: KafkaAccess, group: String, beside producer: KafkaProducer,
         refused: @escaping @Sendable (LogError) -> Void
     ) {
         stream.onTermination = { [leaving] _ in leaving.open() }
-        let name = "\(options.prefix).\(group)"
-        do throws(LogError) {
-            let client = try subscribe(options, group: name)
-            BlockingThread.start { [self] in
-                var last = ContinuousClock.now
+        let name = "\(access.query.options.prefix).\(group)"
+        BlockingThread.start { [self] in
+            defer { ended.open() }
+            do throws(LogError) {
+                // With renewed settings the member joins again. It keeps its partitions meanwhile.
                 while !leaving.isOpen {
-                    if let error = producer.refusal ?? waiting(for: name, since: &last, options) {
-                        refused(error)
+                    let client = try subscribe(access.query.settings, group: name)
+                    var last = ContinuousClock.now
+                    while !leaving.isOpen, access.isCurrent(client) {
+                        (producer.refusal ?? waiting(for: name, since: &last, client.settings)).map(
+                            refused)
+                        guard let message = rd_kafka_consumer_poll(client.handle, 50) else {
+                            continue
+                        }
+                        Self.refusal(message.pointee.err, of: name, client.settings).map(refused)
+                        rd_kafka_message_destroy(message)
                     }
-                    guard let message = rd_kafka_consumer_poll(client.handle, 50) else { continue }
-                    if let error = Self.refusal(message.pointee.err, of: name, options) {
-                        refused(error)
-                    }
-                    rd_kafka_message_destroy(message)
+                    _ = withExtendedLifetime(client) { rd_kafka_consumer_close(client.handle) }
                 }
-                rd_kafka_consumer_close(client.handle)
-                ended.open()
+            } catch {
+                stream.finish()
+                refused(error)
             }
-        } catch {
-            ended.open()
-            stream.finish()
-            refused(error)
         }
     }
 
     private func subscribe(
-        _ options: KafkaOptions, group name: String
+        _ settings: KafkaSettings, group name: String
     ) throws(LogError) -> KafkaClient {
         let client = try KafkaClient(
-            RD_KAFKA_CONSUMER, options, Self.settings(options, group: name),
+            RD_KAFKA_CONSUMER, settings, Self.properties(settings, group: name),
             onRebalance: { [self] client, isAssigned, partitions in
                 guard isAssigned, let partitions else {
                     // The old owner keeps working until the new one has taken over. Correctness
@@ -84,23 +85,25 @@ final class KafkaMembership: Sendable {
     /// An error to report from time to time while the group has not accepted the member. librdkafka
     /// searches for a coordinator forever and reports nothing.
     private func waiting(
-        for name: String, since last: inout ContinuousClock.Instant, _ options: KafkaOptions
+        for name: String, since last: inout ContinuousClock.Instant, _ settings: KafkaSettings
     ) -> LogError? {
-        if taken.isOpen || .now - last < options.timeout + options.sessionTimeout { return nil }
+        if taken.isOpen || .now - last < settings.options.timeout + settings.sessionTimeout {
+            return nil
+        }
         last = .now
         return .unavailable(
-            log: options.url,
+            log: settings.options.url,
             reason: "this manager could not join the consumer group \(name) yet; check that the "
                 + "brokers can create the topic __consumer_offsets "
                 + "(offsets.topic.replication.factor)")
     }
 
-    private static func settings(_ options: KafkaOptions, group: String) -> [(String, String)] {
-        let session = options.sessionTimeout.milliseconds
+    private static func properties(_ settings: KafkaSettings, group: String) -> [(String, String)] {
+        let session = settings.sessionTimeout.milliseconds
         let heartbeat = max(2, min(200, session / 5))
         // librdkafka 2.4 and later also support a protocol in which the brokers set the times.
-        let isChoice = rd_kafka_version() >= 0x0204_0000
-        return (isChoice ? [("group.protocol", "classic")] : []) + [
+        return [
+            ("group.protocol", "classic"),
             ("group.id", group), ("enable.auto.commit", "false"),
             ("partition.assignment.strategy", "range"), ("auto.offset.reset", "error"),
             ("session.timeout.ms", "\(session)"), ("heartbeat.interval.ms", "\(heartbeat)"),
@@ -114,16 +117,17 @@ final class KafkaMembership: Sendable {
     /// The error if the brokers will never accept the member with its current settings; nil for
     /// temporary errors.
     private static func refusal(
-        _ code: rd_kafka_resp_err_t, of name: String, _ options: KafkaOptions
+        _ code: rd_kafka_resp_err_t, of name: String, _ settings: KafkaSettings
     ) -> LogError? {
         let reason: String
         switch code {
         case RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED:
             return .permission(
-                log: options.url, reason: "the consumer group \(name) may not be read by this user")
+                log: settings.options.url,
+                reason: "the consumer group \(name) may not be read by this user")
         case RD_KAFKA_RESP_ERR_INVALID_SESSION_TIMEOUT:
             reason =
-                "session.timeout.ms=\(options.sessionTimeout.milliseconds) is outside the range "
+                "session.timeout.ms=\(settings.sessionTimeout.milliseconds) is outside the range "
                 + "that the brokers allow: see their properties group.min.session.timeout.ms and "
                 + "group.max.session.timeout.ms"
         case RD_KAFKA_RESP_ERR_INCONSISTENT_GROUP_PROTOCOL:
@@ -133,7 +137,7 @@ final class KafkaMembership: Sendable {
         default:
             return nil
         }
-        return .refused(log: options.url, reason: reason)
+        return .refused(log: settings.options.url, reason: reason)
     }
 
     var hasEnded: Bool { ended.isOpen }

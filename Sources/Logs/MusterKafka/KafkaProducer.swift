@@ -15,8 +15,9 @@ import Synchronization
 /// reading the log shows this.
 final class KafkaProducer: Sendable {
     private let known: Set<Topic>
-    private let query: KafkaQuery
-    private var options: KafkaOptions { query.options }
+    private let access: KafkaAccess
+    private var query: KafkaQuery { access.query }
+    private let options: KafkaOptions
     private let state = Mutex(State())
     private let replaced: @Sendable () -> Void
     private let ended = Latch()
@@ -34,6 +35,8 @@ final class KafkaProducer: Sendable {
         var refusal: LogError?
         /// The topics in which the time of a record is the producer's time.
         var topicsWithPublisherTimes: Set<Topic> = []
+        /// What the brokers said about their replicas after the last time-out. Many appends fail at once.
+        var shortage: (fault: BrokerFault?, at: ContinuousClock.Instant)?
     }
 
     /// The object that the `opaque` of a message points to. Owner: librdkafka, until the delivery
@@ -53,12 +56,12 @@ final class KafkaProducer: Sendable {
     /// - Parameters:
     ///   - known: the existing topics. Their handles are created early, so that the first append to
     ///     each has no delay.
-    ///   - query: reads records back.
     ///   - replaced: called after a producer was replaced.
     init(
-        _ query: KafkaQuery, known: Set<Topic>, replaced: @escaping @Sendable () -> Void
+        _ access: KafkaAccess, known: Set<Topic>, replaced: @escaping @Sendable () -> Void
     ) {
-        self.query = query
+        self.access = access
+        options = access.query.options
         self.known = known
         self.replaced = replaced
     }
@@ -102,7 +105,26 @@ final class KafkaProducer: Sendable {
     /// Completes a submission that is not written, on another thread: a completion never runs
     /// inside `submit`.
     private func fail(_ submission: Submission, _ error: LogError) {
-        refusals.async { submission.completion(.failure(error)) }
+        refusals.async { self.complete(submission, .failure(error)) }
+    }
+
+    private func complete(_ submission: Submission, _ result: Result<Appended, LogError>) {
+        let fault = if case .failure(let error) = result { error.fault } else { BrokerFault?.none }
+        access.note(
+            fault,
+            in: fault?.cause == .recordSize
+                ? .appendingLargeRecord : .appending(submission.record.partition))
+        submission.completion(result)
+    }
+
+    /// librdkafka repeats an append that lacks replicas, and then reports only a time-out.
+    private func shortageOfReplicas() -> LogError? {
+        if state.withLock({ $0.shortage.map { .now - $0.at > .seconds(10) } ?? true }) {
+            // Without an answer, the failures of the connections explain the time-out.
+            let fault = try? query.shortage()
+            state.withLock { $0.shortage = (fault, .now) }
+        }
+        return state.withLock { $0.shortage?.fault }.map { .brokers(log: options.url, $0) }
     }
 
     /// Completes the accepted submissions and ends the thread. Waits at most for the time-out.
@@ -179,6 +201,13 @@ final class KafkaProducer: Sendable {
         if code == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE {
             return .tooLarge(log: client.options.url, bytes: record.bytes, limit: nil)
         }
+        if code == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED {
+            return .permission(
+                log: client.options.url,
+                reason:
+                    "this user lacks the permission Write for the topic \(client.name(of: record.partition.topic))"
+            )
+        }
         // librdkafka drops its queue at a fatal error, which is then the real cause.
         if code == RD_KAFKA_RESP_ERR__PURGE_QUEUE, let failure = failure(of: client) {
             return failure
@@ -193,13 +222,17 @@ final class KafkaProducer: Sendable {
         ) -> Void = { _, message, _ in
             guard let message, let opaque = message.pointee._private else { return }
             let pending = Unmanaged<Pending>.fromOpaque(opaque).takeRetainedValue()
-            if message.pointee.err != RD_KAFKA_RESP_ERR_NO_ERROR {
-                let error = KafkaProducer.error(
-                    message.pointee.err, of: pending.submission, pending.client)
-                pending.submission.completion(.failure(error))
-                return
+            let (producer, submission, code) = (
+                pending.producer, pending.submission, message.pointee.err
+            )
+            if code == RD_KAFKA_RESP_ERR_NO_ERROR {
+                return producer.complete(submission, producer.place(of: submission, message))
             }
-            pending.submission.completion(pending.producer.place(of: pending.submission, message))
+            let shortage =
+                code == RD_KAFKA_RESP_ERR__MSG_TIMED_OUT ? producer.shortageOfReplicas() : nil
+            producer.complete(
+                submission,
+                .failure(shortage ?? KafkaProducer.error(code, of: submission, pending.client)))
         }
 
     /// The offset and the append time of a delivered record.
@@ -237,7 +270,12 @@ final class KafkaProducer: Sendable {
         var failures = 0
         while let live = make() {
             let made = ContinuousClock.now
-            guard let failure = serve(live) else { break }
+            guard let failure = serve(live) else {
+                if access.isCurrent(live) { break }
+                // The new producer begins only after this one, so that the records keep their order.
+                if !retireProducer(within: Self.handOverMax) { replaced() }
+                continue
+            }
             if case .permission = failure { state.withLock { $0.refusal = failure } }
             retireProducer()
             failWaiting(with: failure)
@@ -249,6 +287,9 @@ final class KafkaProducer: Sendable {
         }
         end()
     }
+
+    /// How long a producer with outdated settings may deliver its records.
+    private static let handOverMax = Duration.seconds(3)
 
     private static let pauses: [Duration] = [
         .zero, .zero, .milliseconds(100), .milliseconds(500), .seconds(2), .seconds(5),
@@ -264,7 +305,7 @@ final class KafkaProducer: Sendable {
             // Limits the records of a batch, without its own header.
             let limit = KafkaQuery.batchBytesMax - 1024
             let live = try KafkaClient(
-                RD_KAFKA_PRODUCER, options,
+                RD_KAFKA_PRODUCER, query.settings,
                 [
                     ("enable.idempotence", "true"), ("acks", "all"), ("linger.ms", "0"),
                     ("message.max.bytes", "\(limit)"), ("message.timeout.ms", "30000"),
@@ -295,12 +336,14 @@ final class KafkaProducer: Sendable {
             log: live.options.url, reason: "its producer was replaced: \(KafkaClient.text(buffer))")
     }
 
-    /// Runs the producer until the log is closed. Returns an error if the producer became unusable.
+    /// Runs the producer until the log is closed or its settings are renewed. Returns an error if
+    /// the producer became unusable.
     private func serve(_ live: KafkaClient) -> LogError? {
         var closingSince: ContinuousClock.Instant?
         while true {
             rd_kafka_poll(live.handle, 20)
             if let failure = Self.failure(of: live) { return failure }
+            if !access.isCurrent(live) { return nil }
             let isClosing = state.withLock { state in
                 let taken = state.waiting.firstIndex { !produce($0, &state) }
                 state.waiting.removeFirst(taken ?? state.waiting.count)
@@ -320,20 +363,27 @@ final class KafkaProducer: Sendable {
             defer { state.waiting = [] }
             return state.waiting
         }
-        for submission in waiting { submission.completion(.failure(failure)) }
+        for submission in waiting { complete(submission, .failure(failure)) }
     }
 
     /// Drops the producer, and completes every submission that it has accepted.
     ///
     /// The producer is taken away first: librdkafka checks for a fatal error before it queues a record,
     /// so a concurrent `submit` could queue one after the purge. Nobody would ever complete that record.
-    private func retireProducer() {
-        guard let live = state.withLock({ $0.live.take() }) else { return }
+    ///
+    /// - Returns: whether all its records were answered within the time.
+    @discardableResult
+    private func retireProducer(within time: Duration = .zero) -> Bool {
+        guard let live = state.withLock({ $0.live.take() }) else { return true }
+        if rd_kafka_flush(live.handle, Int32(time.milliseconds)) == RD_KAFKA_RESP_ERR_NO_ERROR {
+            return true
+        }
         // A purge misses the records that librdkafka is just moving between its queues.
         while rd_kafka_outq_len(live.handle) > 0 {
             rd_kafka_purge(live.handle, RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT)
             rd_kafka_poll(live.handle, 20)
         }
+        return false
     }
 
     private func end() {

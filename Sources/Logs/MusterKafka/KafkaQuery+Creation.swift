@@ -8,14 +8,16 @@ import Synchronization
 
 extension KafkaQuery {
     /// The settings of the topic on the brokers.
-    func configuration(_ settings: TopicSettings) -> [(String, String)] {
+    ///
+    /// - Parameter inSync: `min.insync.replicas`, if the user has chosen no replication.
+    func configuration(_ settings: TopicSettings, inSync: Int32?) -> [(String, String)] {
         var result = [
             ("message.timestamp.type", "LogAppendTime"),
             ("max.message.bytes", "\(Self.batchBytesMax)"), (Self.unclean, "false"),
         ]
-        if let replication = settings.replication {
-            // A majority, so that acknowledged records survive the loss of any one broker.
-            result.append(("min.insync.replicas", "\(replication / 2 + 1)"))
+        // A majority, so that acknowledged records survive the loss of any one broker.
+        if let inSync = settings.replication.map({ $0 / 2 + 1 }) ?? inSync {
+            result.append(("min.insync.replicas", "\(inSync)"))
         }
         switch settings.cleanup {
         case .compact:
@@ -51,7 +53,7 @@ extension KafkaQuery {
     ]
 
     /// An answer that rejects a topic.
-    private struct Refusal {
+    struct Refusal {
         let code: rd_kafka_resp_err_t
         let text: String
 
@@ -65,44 +67,68 @@ extension KafkaQuery {
     }
 
     func create(absent: [TopicSettings]) throws(LogError) {
-        let replication = try absent.contains { $0.replication == nil } ? usualReplication() : 0
-        var (left, omitted) = (absent, Set<String>())
+        let usual = try absent.contains { $0.replication == nil } ? usualReplication() : nil
+        try omittingRefusedSettings(of: absent, inSync: usual?.inSync, "created") {
+            left, omitted throws(LogError) in
+            try request(left, usual, without: omitted)
+        }
+    }
+
+    /// Repeats a request without the settings that the brokers refuse, as far as a topic can do without them.
+    ///
+    /// - Parameter request: gets the remaining topics and the names of the settings to leave out.
+    func omittingRefusedSettings(
+        of topics: [TopicSettings], inSync: Int32?, _ verb: String,
+        _ request: ([TopicSettings], Set<String>) throws(LogError) -> [Topic: Refusal]
+    ) throws(LogError) {
+        var (left, omitted) = (topics, Set<String>())
         while true {
-            let refusals = try request(left, replication, without: omitted)
+            let refusals = try request(left, omitted)
             left.removeAll { refusals[$0.topic] == nil }
             if left.isEmpty { return }
             let candidates = Self.dispensable.subtracting(omitted)
             for refusal in refusals.values where !refusal.isAboutSettings || candidates.isEmpty {
-                throw error(refusal)
+                throw error(refusal, verb)
             }
             let named = candidates.filter { name in
                 refusals.values.contains { $0.text.contains(name) }
             }
             omitted.formUnion(named.isEmpty ? candidates : named)
             let omissions = left.map { settings in
-                (settings.topic, configuration(settings).filter { omitted.contains($0.0) })
+                (
+                    settings.topic,
+                    configuration(settings, inSync: inSync).filter { omitted.contains($0.0) }
+                )
             }
             self.omissions.withLock { $0.merge(omissions) { $1 } }
         }
     }
 
-    /// The replication of topics for which nobody has chosen one: the default of the brokers.
+    /// The replicas of topics for which nobody has chosen a number.
+    struct Replication {
+        let replicas: Int32
+        /// Nil with fewer than three replicas: the brokers' default applies.
+        let inSync: Int32?
+    }
+
+    /// Three replicas with two in sync, or one on each of fewer brokers. Higher defaults of the brokers
+    /// win, if the user may see them.
     ///
-    /// A request without a number would get the default of the controller, which is 1 unless it was
-    /// set there, too. If the user may not see the brokers' default: 3, or one replica on each of
-    /// fewer brokers.
-    private func usualReplication() throws(LogError) -> Int32 {
+    /// A request without a number would get the default of the controller, not that of the brokers.
+    func usualReplication() throws(LogError) -> Replication {
         let brokers = try metadata { found in
             UnsafeBufferPointer(start: found.brokers, count: Int(found.broker_cnt)).map(\.id)
         }
-        var usual = min(3, Int32(clamping: brokers.count))
-        guard let first = brokers.min() else { return -1 }
-        try describe(RD_KAFKA_RESOURCE_BROKER, ["\(first)"]) { _, values in
-            if let number = values["default.replication.factor"].flatMap({ Int32($0) }) {
-                usual = number
-            }
+        var defaults: [String: Int32] = [:]
+        try describe(RD_KAFKA_RESOURCE_BROKER, brokers.sorted().prefix(1).map(String.init)) {
+            _, values in
+            defaults = values.compactMapValues { Int32($0) }
         }
-        return usual
+        let replicas = max(
+            Int32(min(3, brokers.count)), defaults["default.replication.factor"] ?? 1)
+        return Replication(
+            replicas: replicas,
+            inSync: replicas < 3 ? nil : max(2, defaults["min.insync.replicas"] ?? 1))
     }
 
     /// Requests the topics.
@@ -110,7 +136,7 @@ extension KafkaQuery {
     /// - Parameter omitted: the names of settings to leave out.
     /// - Returns: the refusals. All other topics exist now.
     private func request(
-        _ absent: [TopicSettings], _ replication: Int32, without omitted: Set<String>
+        _ absent: [TopicSettings], _ usual: Replication?, without omitted: Set<String>
     ) throws(LogError) -> [Topic: Refusal] {
         var buffer = [CChar](repeating: 0, count: 512)
         var topics: [OpaquePointer?] = []
@@ -118,12 +144,13 @@ extension KafkaQuery {
         for settings in absent {
             let topic = rd_kafka_NewTopic_new(
                 client.name(of: settings.topic), settings.partitions,
-                settings.replication ?? replication, &buffer, buffer.count)
+                settings.replication ?? usual?.replicas ?? -1, &buffer, buffer.count)
             guard let topic else {
                 throw .unavailable(log: options.url, reason: KafkaClient.text(buffer))
             }
             topics.append(topic)
-            for (name, value) in configuration(settings) where !omitted.contains(name) {
+            for (name, value) in configuration(settings, inSync: usual?.inSync)
+            where !omitted.contains(name) {
                 rd_kafka_NewTopic_set_config(topic, name, value)
             }
         }
@@ -143,17 +170,17 @@ extension KafkaQuery {
             let refusal = Refusal(code: code, text: text ?? KafkaClient.name(of: code))
             let name = rd_kafka_topic_result_name(result).map { String(cString: $0) }
             guard let refused = absent.first(where: { client.name(of: $0.topic) == name }) else {
-                throw error(refusal)
+                throw error(refusal, "created")
             }
             refusals[refused.topic] = refusal
         }
         return refusals
     }
 
-    private func error(_ refusal: Refusal) -> LogError {
+    private func error(_ refusal: Refusal, _ verb: String) -> LogError {
         let text = refusal.text
         let plain = text.hasSuffix(".") ? String(text.dropLast()) : text
-        let reason = "the topics could not be created: \(plain)"
+        let reason = "the topics could not be \(verb): \(plain)"
         if case .permission(let log, _) = client.error(refusal.code) {
             return .permission(log: log, reason: reason)
         }

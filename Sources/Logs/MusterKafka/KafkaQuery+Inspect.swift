@@ -7,8 +7,8 @@ import Synchronization
 // lost, be repeated or have wrong times. Settings with smaller disadvantages lead to advice.
 
 extension KafkaQuery {
-    /// The topics with their settings, and the findings about them.
-    func inspect() throws(LogError) -> LogReport {
+    /// The topics with their settings, and the findings about them; and whether too few replicas are in sync.
+    func inspect() throws(LogError) -> (report: LogReport, shortage: BrokerFault?) {
         let (brokers, places) = try look()
         let known = Topic.allCases.filter { places[$0] != nil }
         var details: [LogReport.Detail] = []
@@ -33,7 +33,33 @@ extension KafkaQuery {
         }
         let order = LogReport.Severity.allCases
         let sorted = order.flatMap { severity in findings.filter { $0.severity == severity } }
-        return LogReport(brokers: brokers, topics: details, findings: sorted)
+        return (
+            LogReport(brokers: brokers, topics: details, findings: sorted),
+            shortage(places, configurations)
+        )
+    }
+
+    /// The first topic that accepts no records, because too few of its replicas are in sync.
+    func shortage() throws(LogError) -> BrokerFault? {
+        let places = try look().places
+        return shortage(places, try visibleConfigurations(of: Array(places.keys)))
+    }
+
+    private func shortage(_ places: [Topic: Place], _ configurations: [Topic: [String: String]])
+        -> BrokerFault?
+    {
+        for topic in [.journal] + Topic.allCases {
+            guard let place = places[topic] else { continue }
+            // If the user may not see the setting, it is taken to be that of a new topic.
+            let setting = configurations[topic]?["min.insync.replicas"].flatMap { Int($0) }
+            let needed = min(place.replication, setting ?? (place.replication < 3 ? 1 : 2))
+            guard place.inSync < needed else { continue }
+            return BrokerFault(
+                .replicas,
+                "\(client.name(of: topic)) has \(place.inSync) of \(place.replication), and needs \(needed) (min.insync.replicas)"
+            )
+        }
+        return nil
     }
 
     private static let shown = [
@@ -47,13 +73,17 @@ extension KafkaQuery {
         let partitions: Int32
         /// The number of replicas of the partition that has the fewest.
         let replication: Int
+        /// The same for the replicas that are in sync.
+        let inSync: Int
         let leaderless: [Int32]
         /// The number of brokers in the cluster.
         let brokers: Int
     }
 
-    private func look() throws(LogError) -> (brokers: [String], places: [Topic: Place]) {
-        try metadata { found in
+    func look(asking client: KafkaClient? = nil) throws(LogError) -> (
+        brokers: [String], places: [Topic: Place]
+    ) {
+        try metadata(of: client) { found in
             var places: [Topic: Place] = [:]
             for (topic, entry) in ownTopics(found) {
                 let partitions = UnsafeBufferPointer(
@@ -61,6 +91,7 @@ extension KafkaQuery {
                 places[topic] = Place(
                     partitions: entry.partition_cnt,
                     replication: Int(partitions.map(\.replica_cnt).min() ?? 0),
+                    inSync: Int(partitions.map { $0.leader < 0 ? 0 : $0.isr_cnt }.min() ?? 0),
                     leaderless: partitions.filter { $0.leader < 0 }.map(\.id).sorted(),
                     brokers: Int(found.broker_cnt))
             }

@@ -117,31 +117,57 @@ extension KafkaQuery {
     ///
     /// - Parameter keepsOwn: false: all settings become those of a new topic.
     private func alter(_ changed: [TopicSettings], keepsOwn: Bool) throws(LogError) {
-        var resources: [OpaquePointer?] = []
-        defer { for resource in resources { rd_kafka_ConfigResource_destroy(resource) } }
         let own = keepsOwn ? try configurations(of: changed.map(\.topic), isOwnOnly: true) : []
-        for settings in changed {
+        let places = try look().places
+        let areReplicated = changed.allSatisfy { places[$0.topic]?.replication ?? 0 >= 3 }
+        let inSync = areReplicated ? try usualReplication().inSync : nil
+        let cleanup = ["cleanup.policy", "retention.ms"]
+        try omittingRefusedSettings(of: changed, inSync: inSync, "changed") {
+            left, omitted throws(LogError) in
+            var wanted: [Topic: [String: String]] = [:]
+            for settings in left {
+                let new = configuration(settings, inSync: inSync).filter { !omitted.contains($0.0) }
+                let kept = own.first { $0.0 == settings.topic }?.1.filter {
+                    !cleanup.contains($0.key)
+                }
+                wanted[settings.topic] = (kept ?? [:]).merging(new) { kept, _ in kept }
+            }
+            return try replaceSettings(wanted)
+        }
+        try waitUntilSeen(changed)
+    }
+
+    /// - Returns: the refusals for which other settings may help.
+    private func replaceSettings(_ wanted: [Topic: [String: String]]) throws(LogError) -> [Topic:
+        Refusal]
+    {
+        var resources: [OpaquePointer?] = wanted.map { topic, values in
             let resource = rd_kafka_ConfigResource_new(
-                RD_KAFKA_RESOURCE_TOPIC, client.name(of: settings.topic))
-            let set = own.first { $0.0 == settings.topic }?.1 ?? [:]
-            let cleanup = ["cleanup.policy", "retention.ms"]
-            let values = Dictionary(
-                configuration(settings) + set.filter { !cleanup.contains($0.key) },
-                uniquingKeysWith: { $1 })
+                RD_KAFKA_RESOURCE_TOPIC, client.name(of: topic))
             for (name, value) in values {
                 rd_kafka_ConfigResource_set_config(resource, name, value)
             }
-            resources.append(resource)
+            return resource
         }
+        defer { for resource in resources { rd_kafka_ConfigResource_destroy(resource) } }
+        var refusals: [Topic: Refusal] = [:]
         try run(
             RD_KAFKA_ADMIN_OP_ALTERCONFIGS,
             { rd_kafka_AlterConfigs(client.handle, &resources, resources.count, $0, $1) },
             { rd_kafka_AlterConfigs_result_resources(rd_kafka_event_AlterConfigs_result($0), &$1) }
         ) { resource throws(LogError) in
             let name = rd_kafka_ConfigResource_name(resource).map { String(cString: $0) } ?? ""
-            try check(rd_kafka_ConfigResource_error(resource), needing: "AlterConfigs", for: name)
+            let text = rd_kafka_ConfigResource_error_string(resource).map { String(cString: $0) }
+            let refusal = Refusal(code: rd_kafka_ConfigResource_error(resource), text: text ?? "")
+            if refusal.isAboutSettings,
+                let topic = wanted.keys.first(where: { client.name(of: $0) == name })
+            {
+                refusals[topic] = refusal
+            } else {
+                try check(refusal.code, needing: "AlterConfigs", for: name)
+            }
         }
-        try waitUntilSeen(changed)
+        return refusals
     }
 
     /// Waits until the brokers report the new settings. They learn of a change with a short delay.

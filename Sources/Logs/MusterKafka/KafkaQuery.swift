@@ -9,6 +9,7 @@ import Synchronization
 /// Requests to the brokers. Each blocks its thread, so call them on a thread of the backend or with
 /// `ask`.
 final class KafkaQuery: Sendable {
+    let pool: KafkaClientPool
     let client: KafkaClient
     private let queue = DispatchQueue(label: "muster.kafka.query")
     /// Requests about topics have their own queue. They do not wait for requests about a partition,
@@ -16,35 +17,17 @@ final class KafkaQuery: Sendable {
     private let topicQueue = DispatchQueue(label: "muster.kafka.topics")
     private let isEnding = Mutex(false)
     var options: KafkaOptions { client.options }
-    private let bell = WakePipe()
-    /// Finds the end of the readable inputs, which is before the records of an open transaction.
-    /// Created at the first use.
-    private let committed = Mutex<KafkaClient?>(nil)
-    /// Created when the first record is read. Used only on the queue.
-    private let consumers = Mutex<KafkaConsumers?>(nil)
+    var settings: KafkaSettings { client.settings }
     /// The largest number of partitions of each topic that the brokers have reported.
     private let seen = Mutex<[Topic: Int32]>([:])
+    /// The same numbers in their last answer.
+    let latestCounts = Mutex<[Topic: Int32]>([:])
     /// The settings that the brokers refused when this process created a topic.
     let omissions = Mutex<[Topic: [(name: String, value: String)]]>([:])
 
-    init(_ options: KafkaOptions) throws(LogError) {
-        client = try Self.client(options, isolation: "read_uncommitted")
-    }
-
-    private static func client(
-        _ options: KafkaOptions, isolation: String
-    ) throws(LogError) -> KafkaClient {
-        let client = try KafkaClient(
-            RD_KAFKA_CONSUMER, options,
-            [
-                ("isolation.level", isolation), ("auto.offset.reset", "error"),
-                // The reason for a closed connection is the only hint if a broker uses another
-                // protocol.
-                ("log.connection.close", "true"),
-            ])
-        // librdkafka follows the leaders of a topic only if the client has a handle of it.
-        for topic in Topic.allCases { client.handle(of: topic) }
-        return client
+    init(_ settings: KafkaSettings) throws(LogError) {
+        pool = KafkaClientPool(settings)
+        client = try pool.first(isForInputs: false)
     }
 
     /// Runs a request on a queue, without blocking the caller's thread.
@@ -66,6 +49,7 @@ final class KafkaQuery: Sendable {
             Dictionary(uniqueKeysWithValues: ownTopics(found).map { ($0.0, $0.1.partition_cnt) })
         }
         seen.withLock { $0.merge(counts) { max($0, $1) } }
+        if latestCounts.withLock({ exchange(&$0, with: counts) }) != counts { pool.dropSpares() }
         return counts
     }
 
@@ -148,12 +132,8 @@ final class KafkaQuery: Sendable {
     private func read<Answer>(
         from position: Position, max: Int, or what: String, _ answer: (RecordBatch) -> Answer?
     ) throws(LogError) -> Answer {
-        let consumers = consumers.withLock { made in
-            let found = made ?? KafkaConsumers(self, bell: bell, fetchWait: 5)
-            made = found
-            return found
-        }
-        defer { consumers.unassign(position.partition) }
+        let consumers = KafkaConsumers(self, bell: WakePipe(), for: .history)
+        defer { consumers.close() }
         consumers.assign(position.partition, from: position.offset)
         let deadline = ContinuousClock.now + options.timeout
         while ContinuousClock.now < deadline {
@@ -161,6 +141,9 @@ final class KafkaQuery: Sendable {
             where batch.partition == position.partition {
                 if let found = answer(batch) { return found }
             }
+        }
+        if let fault = settings.connections.likeliestFault {
+            throw .brokers(log: options.url, fault)
         }
         throw .unavailable(log: options.url, reason: "\(what) in time")
     }
@@ -217,10 +200,10 @@ final class KafkaQuery: Sendable {
         }
     }
 
-    /// Ends requests in progress and releases the consumers. Called when the log is closed.
+    /// Ends requests in progress. Called when the log is closed.
     func end() async {
         isEnding.withLock { $0 = true }
-        await queue.answer { [self] in consumers.withLock { $0 = nil } }
+        await queue.answer {}
     }
 
     func range(of partition: TopicPartition) throws(LogError) -> Range<Offset> {
@@ -239,11 +222,9 @@ final class KafkaQuery: Sendable {
         return found < 0 ? nil : Offset(UInt64(found))
     }
 
+    /// The end of the readable inputs, which is before the records of an open transaction.
     private func committedEnd(of partition: TopicPartition) throws(LogError) -> Int64 {
-        let client = try committed.withLock { made throws(LogError) in
-            if made == nil { made = try Self.client(options, isolation: "read_committed") }
-            return made
-        }
+        let client = try pool.first(isForInputs: true)
         return try offset(of: partition, at: Int64(RD_KAFKA_OFFSET_END), asking: client)
     }
 
@@ -291,6 +272,7 @@ final class KafkaQuery: Sendable {
         let began = ContinuousClock.now
         let deadline = began + options.timeout
         var turn = Duration.seconds(1)
+        var isLeaderless = false
         while true {
             if isEnding.withLock({ $0 }) { throw .closed(log: options.url) }
             let left = min(turn, deadline - ContinuousClock.now).milliseconds
@@ -302,8 +284,18 @@ final class KafkaQuery: Sendable {
             case RD_KAFKA_RESP_ERR__TIMED_OUT, RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION,
                 RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE,
                 RD_KAFKA_RESP_ERR_FENCED_LEADER_EPOCH, RD_KAFKA_RESP_ERR_UNKNOWN_LEADER_EPOCH,
-                RD_KAFKA_RESP_ERR__TRANSPORT, RD_KAFKA_RESP_ERR_KAFKA_STORAGE_ERROR:
-                if ContinuousClock.now >= deadline { throw client.error(code, of: partition) }
+                RD_KAFKA_RESP_ERR__TRANSPORT, RD_KAFKA_RESP_ERR_KAFKA_STORAGE_ERROR,
+                RD_KAFKA_RESP_ERR__TIMED_OUT_QUEUE, RD_KAFKA_RESP_ERR_OFFSET_NOT_AVAILABLE:
+                if ContinuousClock.now < deadline { break }
+                if isLeaderless {
+                    throw .brokers(
+                        log: options.url,
+                        BrokerFault(
+                            .replicas,
+                            "partition \(partition.partition) of \(client.name(of: partition.topic)) has no leader"
+                        ))
+                }
+                throw client.error(code, of: partition)
             default:
                 let error = client.error(code, of: partition)
                 guard case .topicMissing = error else { throw error }
@@ -314,7 +306,8 @@ final class KafkaQuery: Sendable {
             }
             // This makes the client update its list of leaders. The next request meets the same
             // error, if there is one.
-            _ = try? metadata(of: asked) { _ in }
+            let place = try? look(asking: asked).places[partition.topic]
+            isLeaderless = place?.leaderless.contains(partition.partition) ?? false
             usleep(20_000)
         }
     }

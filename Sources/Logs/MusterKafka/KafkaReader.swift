@@ -10,7 +10,8 @@ import Synchronization
 /// `next` reads the message queues until they are empty. Then it sleeps on a pipe. librdkafka
 /// writes to the pipe when a queue gets a message.
 final class KafkaReader: LogReader {
-    private let url: String
+    private let access: KafkaAccess
+    private let purpose: ReaderPurpose
     private let bell = WakePipe()
     private let queue = DispatchQueue(label: "muster.kafka.reader")
     private let consumers: KafkaConsumers
@@ -23,9 +24,10 @@ final class KafkaReader: LogReader {
         var failure: LogError?
     }
 
-    init(_ query: KafkaQuery) {
-        url = query.options.url
-        consumers = KafkaConsumers(query, bell: bell)
+    init(_ access: KafkaAccess, for purpose: ReaderPurpose) {
+        self.access = access
+        self.purpose = purpose
+        consumers = KafkaConsumers(access.query, bell: bell, for: purpose)
     }
 
     var isClosed: Bool { state.withLock { $0.isClosed } }
@@ -66,6 +68,10 @@ final class KafkaReader: LogReader {
             isCancelled.open()
             bell.ring()
         }
+        // Readers of history also try what their user need not be allowed.
+        if purpose == .following, case .failure(let error) = result {
+            access.note(error.fault, in: .reading)
+        }
         return try result.get()
     }
 
@@ -89,10 +95,11 @@ final class KafkaReader: LogReader {
                 defer { state.failure = nil }
                 return state
             }
-            if now.isClosed { throw .closed(log: url) }
+            if now.isClosed { throw .closed(log: access.query.options.url) }
+            consumers.move(to: access.query)
             applyChanges()
             if let failure = now.failure { throw failure }
-            let batches = try consumers.next(max: max, until: deadline)
+            let batches = try consumers.next(max: max, until: min(deadline, .now + .seconds(1)))
             if !batches.isEmpty || ContinuousClock.now >= deadline { return batches }
         }
         return []

@@ -3,9 +3,9 @@ package import MusterModel
 extension EventLog {
     /// Calls `body` with a reader, and closes it afterwards.
     package func withReader<Result>(
-        _ body: (any LogReader) async throws -> Result
+        for purpose: ReaderPurpose = .following, _ body: (any LogReader) async throws -> Result
     ) async throws -> Result {
-        let reader = try await makeReader()
+        let reader = try await purpose == .history ? makeHistoryReader() : makeReader()
         do {
             let result = try await body(reader)
             await reader.close()
@@ -29,7 +29,7 @@ extension EventLog {
     ) async throws -> Bool {
         let range = try await range(of: partition)
         if range.isEmpty { return true }
-        return try await withReader { reader in
+        return try await withReader(for: .history) { reader in
             reader.assign(partition, from: range.lowerBound)
             var position = range.lowerBound
             var deadline = ContinuousClock.now + patience
@@ -66,7 +66,7 @@ extension EventLog {
         _ body: (RecordBatch) async throws -> Void
     ) async throws {
         if range.isEmpty { return }
-        try await withReader { reader in
+        try await withReader(for: .history) { reader in
             reader.assign(partition, from: range.lowerBound)
             var position = range.lowerBound
             var heard = ContinuousClock.now

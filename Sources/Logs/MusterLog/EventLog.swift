@@ -42,6 +42,13 @@ package protocol EventLog: AnyObject, Sendable {
     /// Creates a reader with its own positions, for one task at a time. The reader must be closed.
     func makeReader() async throws(LogError) -> any LogReader
 
+    /// The same for records that exist already. Such a reader may be cheaper to create, but it is
+    /// expensive while it waits.
+    func makeHistoryReader() async throws(LogError) -> any LogReader
+
+    /// What has recently kept the brokers from serving this process, the most telling first.
+    var faults: [BrokerFault] { get }
+
     /// The record at exactly this position; nil if there is none (deleted, compacted, a gap, or
     /// beyond the end).
     func readOne(_ position: Position) async throws(LogError) -> LogRecord?
@@ -128,6 +135,13 @@ extension EventLog {
     package func deleteRecords(before end: Position) async throws(LogError) {}
 
     package var generation: Hash? { nil }
+
+    package var faults: [BrokerFault] { [] }
+
+    /// The default for backends whose readers are cheap.
+    package func makeHistoryReader() async throws(LogError) -> any LogReader {
+        try await makeReader()
+    }
 
     package var producerReplacements: AsyncStream<Void> { AsyncStream { $0.finish() } }
 

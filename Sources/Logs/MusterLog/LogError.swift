@@ -8,6 +8,9 @@ package enum LogError: Error, Hashable, Sendable {
     /// The log does not answer: it is busy for longer than the time-out, reading or writing failed,
     /// or no broker is available. Try again after a pause. An append may have succeeded.
     case unavailable(log: String, reason: String)
+    /// Kafka does not serve this client, for a known reason. Unless the fault is final, try again
+    /// after a pause. An append may have succeeded.
+    case brokers(log: String, BrokerFault)
     /// There is no space for another record. No record was written in part, and reading works. Keep
     /// the record and try again after a pause. Appends succeed when there is space again.
     case full(log: String, reason: String)
@@ -61,6 +64,7 @@ package enum LogError: Error, Hashable, Sendable {
     package var isTransient: Bool {
         switch self {
         case .unavailable, .full: true
+        case .brokers(_, let fault): !fault.isFinal
         default: false
         }
     }
@@ -71,6 +75,9 @@ extension LogError: CustomStringConvertible {
         switch self {
         case .unavailable(let log, let reason):
             "the log \(log) does not answer: \(reason); try again"
+        case .brokers(let log, let fault) where fault.cause == .unreachable:
+            "the log \(log) does not answer: \(fault.detail); \(fault.remedy)"
+        case .brokers(let log, let fault): "the log \(log) cannot be used: \(fault.sentence)"
         case .full(let log, let reason):
             "the log \(log) is full: \(reason); free some space, and writing continues by itself"
         case .tooLarge(let log, let bytes, let limit):

@@ -30,3 +30,11 @@ package protocol LogReader: AnyObject, Sendable {
     /// Ends a waiting `next` and releases the reader's resources. Returned batches stay valid.
     func close() async
 }
+
+/// What a reader is for.
+package enum ReaderPurpose: Sendable {
+    /// It waits for new records.
+    case following
+    /// It reads records that exist already, and is then closed.
+    case history
+}

@@ -6,8 +6,8 @@ package struct TopicSettings: Hashable, Sendable {
     /// The number of partitions, at least 1.
     package var partitions: Int32
     package var cleanup: Cleanup
-    /// The number of brokers that store each record, if the topic is created; nil: the brokers
-    /// choose. `describeTopics` does not return it, but `inspect` does.
+    /// The number of brokers that store each record, if the topic is created; nil: three,
+    /// if there are so many brokers. `describeTopics` does not return it, but `inspect` does.
     package var replication: Int32?
 
     /// The records that the log deletes by itself. The offsets of other records do not change.

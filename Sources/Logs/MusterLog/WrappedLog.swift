@@ -12,6 +12,7 @@ extension WrappedLog {
     package var url: String { base.url }
 
     package var library: String { base.library }
+    package var faults: [BrokerFault] { base.faults }
 
     package var producerReplacements: AsyncStream<Void> { base.producerReplacements }
 

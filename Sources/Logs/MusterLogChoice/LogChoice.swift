@@ -24,28 +24,26 @@ package enum LogChoice {
     ///   - url: `sqlite:` and a path, `kafka://` with brokers and the prefix of the topics,
     ///     `https://` with servers, or `memory:` for a new and empty log. `sqlite:` may be omitted if
     ///     the path contains a slash or is the name of an existing file.
-    ///   - properties: librdkafka's properties for a log on Kafka; nil: those of the environment
+    ///   - kafka: the settings for a log on Kafka; nil: those of the environment
     ///     variables `MUSTER_KAFKA_…`.
     ///   - credential: the file for a log over HTTPS; nil: that of `MUSTER_CREDENTIAL`.
     /// - Throws: `badURL`, `badProperty`, or an error of the backend: `missing`, `notALog`,
     ///   `permission`, …
     package static func open(
-        _ url: String, for access: Access, properties: [(name: String, value: String)]? = nil,
+        _ url: String, for access: Access, kafka: KafkaClientChoice? = nil,
         credential: String? = nil
     ) async throws(LogError) -> any EventLog {
         if isPath(url) {
-            return try await open("sqlite:" + url, for: access, properties: properties)
+            return try await open("sqlite:" + url, for: access)
         }
         let backend = url.prefix { $0 != ":" }
         let rest = url.dropFirst(backend.count + 1)
         guard backend.count < url.count else {
             throw .badURL(url, reason: "it does not say which kind of log; \(advice)")
         }
-        if access == .publish && backend != "https" {
-            try await open(url, for: .read, properties: properties).close()
-        }
         switch backend {
         case "sqlite":
+            if access == .publish { try await open(url, for: .read).close() }
             var options = SQLiteLog.Options()
             options.isReadOnly = access == .read
             return try await SQLiteLog.open(path: try path(String(rest), of: url), options: options)
@@ -56,8 +54,9 @@ package enum LogChoice {
             return MemoryLog(
                 MemoryStore { Timestamp(milliseconds: SystemClock.wallMilliseconds()) })
         case "kafka":
-            return try await KafkaLog.open(
-                url, properties: properties, mustExist: access == .read)
+            let log = try await KafkaLog.open(url, as: kafka, mustExist: access != .write)
+            if access == .publish { log.prepareForAppends() }
+            return log
         case "https":
             if access == .write { throw RemoteLog.indirect(url) }
             return try RemoteLog(url) { () throws(LogError) in
@@ -67,6 +66,9 @@ package enum LogChoice {
             throw .badURL(url, reason: "there is no kind of log \"\(backend)\"; \(advice)")
         }
     }
+
+    /// The name and the version of the librdkafka in use.
+    package static var kafkaLibrary: String { KafkaLibrary.name }
 
     /// The path of a SQLite log; nil for the URL of another kind.
     package static func file(of url: String) throws(LogError) -> String? {

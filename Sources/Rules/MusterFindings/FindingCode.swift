@@ -4,7 +4,7 @@
 /// code. `FindingGuide` in `MusterViews` explains each code to operators.
 package enum FindingCode: String, CaseIterable, Sendable {
     // Muster's own log and managers
-    case journalDamaged, inputsLost, logFull, clockBehind, noManager, decisionsLate
+    case journalDamaged, inputsLost, logFull, kafkaFault, clockBehind, noManager, decisionsLate
     case decisionTooLarge, logSettings, managerWarning
     // What operators have asked for
     case held, paused, approvalWaits, listSuspended
@@ -41,7 +41,8 @@ package enum FindingCode: String, CaseIterable, Sendable {
 
     var causalRole: CausalRole {
         switch self {
-        case .journalDamaged, .inputsLost, .logFull, .clockBehind, .noManager, .decisionsLate:
+        case .journalDamaged, .inputsLost, .logFull, .kafkaFault, .clockBehind, .noManager,
+            .decisionsLate:
             .outageOfManagers
         case .held: .hold
         case .groupGone: .deletion

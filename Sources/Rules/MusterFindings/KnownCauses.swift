@@ -327,8 +327,8 @@ extension FindingCode {
         switch self {
         case .decisionsLate: true
         case .clockBehind: outage == .clockBehind
-        case .noManager: [.logFull, .clockBehind, .noManager].contains(outage)
-        case .nodesSilent, .leaderUnknown: [.logFull, .clockBehind].contains(outage)
+        case .noManager: [.logFull, .kafkaFault, .clockBehind, .noManager].contains(outage)
+        case .nodesSilent, .leaderUnknown: [.logFull, .kafkaFault, .clockBehind].contains(outage)
         default: false
         }
     }

@@ -1,4 +1,5 @@
 import MusterFindings
+import MusterLog
 import MusterModel
 import MusterState
 import MusterWire
@@ -24,6 +25,10 @@ enum Incident {
             .log(
                 fault: { $0.isDiskFull = true }, says: "free some space",
                 remedy: { $0.isDiskFull = false })
+        case .kafkaFault:
+            .log(
+                fault: { $0.faults = [BrokerFault(.replicas, "muster.journal has 1 of 3")] },
+                says: "start the missing brokers", remedy: { $0.faults = [] })
         case .noManager:
             .log(
                 fault: { try await $0.play(["away; wait 30s"]) }, says: "`muster manager`",

@@ -35,6 +35,7 @@ final class LogScene {
     /// What the manager reports about itself while it is not away.
     var manager: ManagerRecord
     var isDiskFull = false
+    var faults: [BrokerFault] = []
     let log: SQLiteLog
     private let path: String
     private let clock = ManualClock()
@@ -92,13 +93,15 @@ final class LogScene {
 
     func findings() async throws -> [Finding] {
         let words = ["status", "-o", "json"]
-        let output = isDiskFull ? try await runOnFullDisk(words) : try await run(words)
+        let output =
+            isDiskFull || !faults.isEmpty ? try await runInTrouble(words) : try await run(words)
         return try JSONDecoder().decode(Status.self, from: Data(output.utf8)).findings
     }
 
     /// Only a server can give a command a log that is already open.
-    private func runOnFullDisk(_ words: [String]) async throws -> String {
-        let shared = SharedLog(LogOnFullDisk(log), logger: .silent)
+    private func runInTrouble(_ words: [String]) async throws -> String {
+        let shared = SharedLog(
+            TroubledLog(log, isDiskFull: isDiskFull, faults: faults), logger: .silent)
         let reading = Task { await shared.run() }
         defer { reading.cancel() }
         while (try? await shared.projection()) == nil {

@@ -40,7 +40,7 @@ extension FuzzTarget {
         let text = String(decoding: bytes, as: UTF8.self)
         do throws(LogError) {
             var options = try KafkaOptions(url: text)
-            try options.takeProperties(from: ["MUSTER_KAFKA_" + text: text])
+            try options.take(KafkaClientChoice(environment: ["MUSTER_KAFKA_" + text: text]))
             return .read
         } catch {
             return .refused

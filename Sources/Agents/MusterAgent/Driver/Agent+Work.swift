@@ -71,7 +71,7 @@ extension Agent {
                 if !isSaid { logger.notice("the log has no topics yet; a manager creates them") }
                 isSaid = true
             } catch let error as LogError where error.isTransient {
-                logger.warning("the log does not answer; the agent tries again: \(error)")
+                logger.warning("the agent tries again: \(error)")
             }
             // Nobody cancels this task.
             try await Task.sleep(for: pause)

@@ -69,7 +69,7 @@ package final class RosterReader: Sendable {
         -> (news: [MemberRecord], end: Offset)
     {
         let events = CloudEventReader()
-        return try await log.withReader { reader in
+        return try await log.withReader(for: .history) { reader in
             reader.assign(partition, from: range.lowerBound)
             var (news, position): ([MemberRecord], Offset) = ([], range.lowerBound)
             while position < range.upperBound {

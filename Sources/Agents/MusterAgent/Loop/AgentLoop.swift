@@ -316,7 +316,7 @@ package struct AgentLoop: Sendable {
             }
         case _ where error.isTransient:
             effects.logIfChanged(
-                "log", .warning, "the log does not answer; the agent tries again: \(error)")
+                "log", .warning, "the agent tries again: \(error)")
             permitMemory.reportFirst(by: identity, &outbox)
             if let index { retryUnlessOutdated(at: index) }
         // Nothing can be appended until a person helps.

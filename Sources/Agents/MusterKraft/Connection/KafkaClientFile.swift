@@ -1,6 +1,5 @@
-internal import CLibcurl
-internal import Glibc
 package import MusterAgent
+import MusterKafka
 
 /// Reads the settings for TLS and login from the properties file that users already have for Kafka's
 /// own tools (`--command-config`).
@@ -64,26 +63,14 @@ package struct KafkaClientFile {
 
     // MARK: TLS
 
-    private enum Store {
-        case pem([UInt8])
-        case pkcs12([UInt8])
-    }
-
     private func authorities() throws(LocalProblem) -> [UInt8]? {
         if let text = pem("ssl.truststore.certificates") { return text }
         guard let name = properties["ssl.truststore.location"] else { return nil }
-        switch try store(name) {
-        case .pem(let content): return content
-        case .pkcs12(let content):
-            let password = properties["ssl.truststore.password"] ?? ""
-            guard
-                let buffer = muster_pkcs12_certificates(content, Int32(content.count), password)
-            else { throw LocalProblem("\(name) cannot be opened with ssl.truststore.password") }
-            defer { BIO_free(buffer) }
-            var start: UnsafeMutablePointer<CChar>?
-            let count = muster_bio_content(buffer, &start)
-            return Array(UnsafeRawBufferPointer(start: start, count: count))
+        let password = properties["ssl.truststore.password"] ?? ""
+        guard let certificates = try store(name).certificates(password: password) else {
+            throw LocalProblem("\(name) cannot be opened with ssl.truststore.password")
         }
+        return certificates
     }
 
     private func certificate() throws(LocalProblem) -> KafkaSecurity.Certificate? {
@@ -102,16 +89,11 @@ package struct KafkaClientFile {
         }
     }
 
-    /// Java recognizes the form of a file by its content, too.
-    private func store(_ name: String) throws(LocalProblem) -> Store {
-        let content = try LocalFile.content(of: name, max: Self.bytesMax)
-        if content.starts(with: [0xFE, 0xED, 0xFE, 0xED]) {
-            throw LocalProblem(
-                "\(name) is a Java keystore (JKS), which only Java can read; convert it: keytool "
-                    + "-importkeystore -srckeystore \(name) -destkeystore NEW.p12 "
-                    + "-deststoretype PKCS12")
+    private func store(_ name: String) throws(LocalProblem) -> KeyStore {
+        guard let store = KeyStore(try LocalFile.content(of: name, max: Self.bytesMax)) else {
+            throw LocalProblem(KeyStore.adviceForJKS(name))
         }
-        return content.first == 0x30 ? .pkcs12(content) : .pem(PEMText.lined(content))
+        return store
     }
 
     private func pem(_ property: String) -> [UInt8]? {

@@ -1,4 +1,5 @@
 package import MusterAgent
+import MusterKafka
 package import MusterModel
 internal import MusterWire
 

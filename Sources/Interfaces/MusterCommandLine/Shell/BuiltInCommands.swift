@@ -48,10 +48,14 @@ enum BuiltInCommands {
             .object([
                 .init("program", .text, "the name and version of the program"),
                 .init("version", .text, "the version"),
-            ]), ResultLayout([.lines("program")], name: "version"))
+                .init("libraries", .array(.text), "libraries in use, with their versions"),
+            ]), ResultLayout([.lines("program"), .lines("libraries")], name: "version"))
     ) { call in
         let (name, version) = (call.program.name, call.program.version)
-        try call.show(["program": "\(name) \(version)", "version": .text(version)])
+        try call.show([
+            "program": "\(name) \(version)", "version": .text(version),
+            "libraries": .array(call.program.libraries.map { .text($0) }),
+        ])
         return .ok
     }
 

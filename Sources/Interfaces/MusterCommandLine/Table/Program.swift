@@ -30,6 +30,8 @@ package struct Program: Sendable {
     package let name: String
     package let summary: String
     package let version: String
+    /// The libraries whose versions matter to users, each with its version.
+    package let libraries: [String]
     /// Paragraphs for the manual, separated by empty lines.
     package let discussion: String
     package let examples: [Command.Example]
@@ -45,7 +47,8 @@ package struct Program: Sendable {
 
     /// Adds the standard options and the built-in commands.
     package init(
-        _ name: String, _ summary: String, version: String, discussion: String = "",
+        _ name: String, _ summary: String, version: String, libraries: [String] = [],
+        discussion: String = "",
         examples: [Command.Example] = [], options: [CommandOption] = [], sections: [Section],
         mostUsed: [String] = [],
         glossary: @escaping @autoclosure @Sendable () -> [Term] = []
@@ -53,6 +56,7 @@ package struct Program: Sendable {
         self.name = name
         self.summary = summary
         self.version = version
+        self.libraries = libraries
         self.discussion = discussion
         self.examples = examples
         self.mostUsed = mostUsed

@@ -35,6 +35,14 @@ extension FindingCode {
                 meaning: "The disk of Muster's own log is full.",
                 risk: "nothing can be reported, requested or decided",
                 action: "Free space on that disk. Managers and agents then continue by themselves.")
+        case .kafkaFault:
+            FindingGuide(
+                meaning:
+                    "The brokers of Muster's own log do not serve it, for example because too few replicas are in sync.",
+                risk: "events, requests and decisions cannot be written",
+                action:
+                    "Remove the cause that the finding names. Managers and agents then continue by themselves."
+            )
         case .noManager:
             FindingGuide(
                 meaning: "No manager runs, or none works on a part of the log.",

@@ -14,7 +14,11 @@ enum CommonOptions {
         "kafka", "X", value: "KEY=VALUE", .pair,
         "a property of librdkafka, for example security.protocol=SASL_SSL", repeats: true,
         isSetting: true
-    ).without(variables: KafkaVariables.others)
+    ).without(variables: KafkaClientChoice.otherVariables)
+    static let kafkaProperties = CommandOption(
+        "kafka-properties", value: "FILE", .file,
+        "a properties file of librdkafka or of Kafka's Java client, for a log on Kafka",
+        isSetting: true)
     static let cluster = CommandOption(
         "cluster", "c", value: "CLUSTER", .listed(by: ["clusters"]),
         "the name of the cluster; required if the log contains several", isSetting: true)
@@ -33,7 +37,7 @@ enum CommonOptions {
         "the number of partitions of each topic in a new log", default: "4", isSetting: true)
     static let replication = CommandOption(
         "replication", value: "COUNT", .number(1...32),
-        "the number of replicas of each record in a new log; default: the setting of the brokers",
+        "the number of replicas of each record in a new log; default: 3 if there are so many brokers",
         isSetting: true)
     static let timeout = CommandOption(
         "timeout", value: "TIME", .duration, "the maximum waiting time", default: "30s")

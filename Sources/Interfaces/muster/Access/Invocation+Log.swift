@@ -40,10 +40,11 @@ extension Invocation {
 
     private func logURL() throws(CommandError) -> String {
         let url = text(CommonOptions.log.name) ?? ""
-        let kafka = CommonOptions.kafka.name
-        if case .line = configuration[kafka].origin, !url.hasPrefix("kafka:") {
+        for option in [CommonOptions.kafka, CommonOptions.kafkaProperties]
+        where !url.hasPrefix("kafka:") {
+            guard case .line = configuration[option.name].origin else { continue }
             throw CommandError.usage(
-                "--kafka is only for logs on Kafka, not for \(url)",
+                "--\(option.name) is only for logs on Kafka, not for \(url)",
                 advice: "omit the option, or use --log kafka://HOST:PORT/PREFIX")
         }
         return url
@@ -53,7 +54,9 @@ extension Invocation {
     func openLog(for access: LogChoice.Access) async throws -> any EventLog {
         try await LogChoice.open(
             logURL(), for: access,
-            properties: pairs(CommonOptions.kafka.name).map { ($0.key, $0.value) },
+            kafka: KafkaClientChoice(
+                properties: pairs(CommonOptions.kafka.name).map { ($0.key, $0.value) },
+                file: text(CommonOptions.kafkaProperties.name), logger: logger),
             credential: text(CommonOptions.credential.name))
     }
 
@@ -89,7 +92,7 @@ extension Invocation {
         return try await translating { try await BackupLog.open(path) }
     }
 
-    /// How many brokers store each record; nil leaves this to the brokers.
+    /// How many brokers store each record; nil: the usual number.
     ///
     /// - Throws: an error if it was given for a log without brokers.
     func replication() throws(CommandError) -> Int32? {

@@ -98,17 +98,21 @@ struct Checkup: ResultObject {
                         return
                     }
                 }
-                await look(at: log, since: start)
+                try await look(at: log, since: start)
             }
         } catch {
             fail("log", error)
             failure = (error as? CommandError)?.exitCode ?? .failed
-            for rest in [
-                "versions", "topics", "rights", "clock", "journal", "managers", "lag", "quarantine",
-            ] {
-                note(rest, .skipped, "the log cannot be used")
-            }
+            skip(
+                "versions", "topics", "rights", "clock", "journal", "managers", "lag", "quarantine")
         }
+    }
+
+    /// Further checks would only wait, and then repeat the same cause.
+    private var isLogUnusable: Bool { findings.contains { $0.code == .kafkaFault } }
+
+    private mutating func skip(_ checks: String...) {
+        for check in checks { note(check, .skipped, "the log cannot be used") }
     }
 
     /// The certificate that this client gets may be that of a proxy.
@@ -125,7 +129,9 @@ struct Checkup: ResultObject {
         note("certificate", left > 0 ? .warning : .failed, warning)
     }
 
-    private mutating func look(at log: any EventLog, since start: ContinuousClock.Instant) async {
+    private mutating func look(at log: any EventLog, since start: ContinuousClock.Instant)
+        async throws
+    {
         let took = DurationText.text(milliseconds: (.now - start).milliseconds)
         note("log", .ok, "\(log.url) answers, in \(took)")
         let projection: Result<Projection, any Error>
@@ -134,8 +140,12 @@ struct Checkup: ResultObject {
         } catch {
             projection = .failure(error)
         }
+        if case .failure(let error as LogError) = projection, error.isTransient { throw error }
         // The check of the journal reports the error.
         let judgement = await lookAtTopics(log, try? projection.get())
+        if isLogUnusable {
+            return skip("rights", "clock", "journal", "managers", "lag", "quarantine")
+        }
         await lookAtRights(log)
         if call.flag("write"), !(log is RemoteLog) {
             await lookAtClockByWriting(log)
@@ -162,6 +172,11 @@ struct Checkup: ResultObject {
     private mutating func note(
         _ check: String, _ verdict: CheckResult, _ sentence: String, code: FindingCode? = nil
     ) {
+        if check == "log", verdict == .failed {
+            findings.removeAll {
+                $0.check == check && ($0.verdict == .ok || $0.sentence == sentence)
+            }
+        }
         findings.append(Finding(check: check, verdict: verdict, sentence: sentence, code: code))
     }
 
@@ -172,7 +187,7 @@ struct Checkup: ResultObject {
             case .journal: "journal"
             case .inputs: "lag"
             case .ownership, .managers, .kubernetes: "managers"
-            case .space: "log"
+            case .space, .brokers: "log"
             case .settings: "topics"
             case .rights: "rights"
             }
@@ -190,6 +205,9 @@ struct Checkup: ResultObject {
     }
 
     private mutating func fail(_ check: String, _ error: any Error, topic: Topic? = nil) {
+        if case LogError.brokers = error {
+            return note("log", .failed, "\(error)", code: .kafkaFault)
+        }
         let error = CommandError.of(error)
         let text = (error as? CommandError)?.message.text ?? String(describing: error)
         note(check, .failed, (topic.map { "\($0.name): " } ?? "") + text)
@@ -203,7 +221,7 @@ struct Checkup: ResultObject {
             let now = Timestamp(milliseconds: call.context.now())
             let judgement = try await LogJudgement(of: log, projection, now: now)
             let report = judgement.report
-            _ = note(.space, of: judgement)
+            _ = note(.space, .brokers, of: judgement)
             let brokers =
                 report.brokers.isEmpty ? "" : ", brokers " + report.brokers.joined(separator: ", ")
             note("versions", .ok, "\(program), \(log.library)\(brokers)")

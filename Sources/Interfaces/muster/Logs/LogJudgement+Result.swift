@@ -50,6 +50,7 @@ extension LogJudgement.Finding {
         case .managers: weight == .warning ? .managerWarning : .noManager
         case .kubernetes: .managerWarning
         case .space: .logFull
+        case .brokers: weight == .warning ? .logSettings : .kafkaFault
         case .settings, .rights: .logSettings
         }
     }
@@ -72,6 +73,9 @@ extension LogJudgement.Finding {
             row(.journal, .advice, "a warning of a manager", "none")
         case .managers: row(.journal, .advice, "no manager", "a manager")
         case .space: row(.journal, .suspending, "a full disk", "free space")
+        case .brokers where weight == .warning:
+            row(.journal, .advice, "delayed requests", "a higher quota")
+        case .brokers: row(.journal, .suspending, "too few replicas in sync", "min.insync.replicas")
         case .rights:
             row(.journal, .advice, "records that this user may not see", "the permission Read")
         case .settings, .kubernetes: nil

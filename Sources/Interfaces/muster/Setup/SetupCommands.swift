@@ -85,12 +85,14 @@ enum SetupCommands {
                 advice: "move \(path) there")
         }
         let shared = AgentPlan.settings + "/muster.yaml"
-        switch call.configuration[CommonOptions.kafka.name].origin {
-        case .unset, .builtIn, .file(shared, _): break
-        case .line, .environment, .file:
-            throw CommandError.usage(
-                "the agent would not get the properties of --kafka", advice: "set them in \(shared)"
-            )
+        for option in [CommonOptions.kafka, CommonOptions.kafkaProperties] {
+            switch call.configuration[option.name].origin {
+            case .unset, .builtIn, .file(shared, _): break
+            case .line, .environment, .file:
+                throw CommandError.usage(
+                    "the agent would not get the properties of --\(option.name)",
+                    advice: "set them in \(shared)")
+            }
         }
     }
 }

@@ -25,6 +25,7 @@ package struct LogFailure: Hashable, Sendable {
         case .topicMissing(_, let place): (kind, position.partition) = ("topicMissing", place)
         case .replaced: kind = "replaced"
         case .unavailable(_, let why): reason = why
+        case .brokers(_, let fault): reason = fault.sentence
         default: reason = "its server reports: \(error)"
         }
     }

@@ -19,7 +19,10 @@ struct LogChecks {
 
     func findings(_ projection: Projection?) async throws -> [Finding] {
         let full = try await Finding.fullDisk(of: log)
-        let found = settings + (full.map { [$0] } ?? [])
+        let faults = log.faults.compactMap(Self.finding)
+        let found = faults + settings + (full.map { [$0] } ?? [])
+        // Managers cannot report, and partitions may not answer.
+        if faults.contains(where: { $0.weight == .suspends }) { return found }
         // Without a journal, nothing else can be judged. Managers give their partitions up then.
         let broken = try await checking("whether the journal is whole", brokenJournal)
         if broken.contains(where: { $0.aspect == .journal }) { return found + broken }
@@ -31,6 +34,19 @@ struct LogChecks {
             try await ownership(isFull: full != nil)
         }
         return found + broken + lost + hidden + unowned
+    }
+
+    /// Nil for a fault of this process alone. Its own errors name that, and the log has just answered.
+    private static func finding(about fault: BrokerFault) -> Finding? {
+        let weight: LogJudgement.Weight
+        switch fault.cause {
+        case .replicas: weight = .suspends
+        case .quota: weight = .warning
+        case .login, .tls, .permission, .address, .unreachable, .recordSize, .renewal: return nil
+        }
+        return Finding(
+            aspect: .brokers, weight: weight, cause: fault.symptom, steps: [fault.remedy],
+            fault: fault.cause)
     }
 
     /// Runs a check. If this user lacks the permission for the check, the result is a warning.

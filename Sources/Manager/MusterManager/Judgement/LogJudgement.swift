@@ -6,8 +6,8 @@ package import MusterModel
 /// manager?
 ///
 /// Managers check this regularly. `doctor`, `status`, `topics check`, `/readyz` and the metrics
-/// show the same answer. Only a broken journal, hidden inputs and partitions without a manager
-/// suspend decisions, and only while they last. `LogChecks` has the checks.
+/// show the same answer. Only a broken journal, too few replicas, hidden inputs and partitions without a
+/// manager suspend decisions, and only while they last. `LogChecks` has the checks.
 package struct LogJudgement: Sendable {
     /// What is wrong, the worst first.
     package let findings: [Finding]
@@ -28,6 +28,9 @@ package struct LogJudgement: Sendable {
         package var partitions: [Int32]?
         /// When it began; nil if the log does not show that.
         package var since: Timestamp?
+
+        /// The cause of a finding about the brokers.
+        package var fault: BrokerFault.Cause?
 
         package var sentence: String { ([cause] + steps).joined(separator: "; ") }
 
@@ -50,6 +53,8 @@ package struct LogJudgement: Sendable {
         /// A manager cannot carry out what the resources in Kubernetes declare.
         case kubernetes
         case space
+        /// Kafka does not serve the log as it should.
+        case brokers
         case settings
         /// This user lacks the permission for a check.
         case rights

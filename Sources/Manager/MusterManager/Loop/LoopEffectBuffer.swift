@@ -19,6 +19,23 @@ package struct LoopEffectBuffer: Sendable {
         effects.append(.say(ManagerLogLine(level: level, text: text, cluster: cluster)))
     }
 
+    /// The journal has every step. The manager's own log only says who has joined and left.
+    mutating func logChangedMembers(
+        in decision: Decision, number: SequenceNumber, of cluster: ClusterID
+    ) {
+        for event in decision.events {
+            let change: String
+            switch event {
+            case .node(.joined), .list(.memberAdded): change = "has joined"
+            case .node(.removed(_, _, let reason)), .list(.memberRemoved(_, let reason)):
+                change = "was removed (\(reason.rawValue))"
+            default: continue
+            }
+            guard let node = event.subject.node else { continue }
+            log(.notice, "\(node) \(change) in decision \(number)", cluster)
+        }
+    }
+
     mutating func takeAll() -> [LoopEffect] {
         // The capacity is limited: allocating room for a large burst in each call would cost more
         // than the call itself.

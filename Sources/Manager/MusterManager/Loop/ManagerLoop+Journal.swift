@@ -63,6 +63,9 @@ extension ManagerLoop {
         let index = accepted.index
         if let token = pipelines[index].window.confirm(accepted.hash) {
             pipelinesByDecisionToken[token] = nil
+            effects.logChangedMembers(
+                in: accepted.decision, number: accepted.sequence,
+                of: reader.clusters.span[index].state.id)
         } else {
             // Another manager has decided, so this manager's answers rest on an outdated state.
             if !pipelines[index].window.inFlight.isEmpty || !pipelines[index].ledger.waiting.isEmpty

@@ -11,7 +11,7 @@ extension ManagerLoop {
     mutating func assign(_ partitions: Set<Int32>) {
         for partition in owned.keys where !partitions.contains(partition) {
             release(partition)
-            effects.log(.info, "another manager takes over partition \(partition)")
+            effects.log(.notice, "another manager takes over partition \(partition)")
         }
         if isStopping { return }
         for partition in partitions.sorted() where owned[partition] == nil {
@@ -25,7 +25,7 @@ extension ManagerLoop {
                 .begin(
                     ask: token, partition: partition, since: history.since,
                     lookBack: history.lookBack))
-            effects.log(.info, "this manager works on partition \(partition)")
+            effects.log(.notice, "this manager works on partition \(partition)")
         }
     }
 

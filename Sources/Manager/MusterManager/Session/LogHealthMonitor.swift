@@ -55,6 +55,22 @@ final class LogHealthMonitor: Sendable {
         }
     }
 
+    /// Logs when Kafka begins to refuse or delay this manager, also if nobody waits for the failed work.
+    func logFaults() async {
+        var known: [BrokerFault.Cause] = []
+        // A cancellation ends the loop.
+        while (try? await Task.sleep(for: .seconds(1))) != nil {
+            // These have their own lines.
+            let faults = manager.log.faults.filter {
+                ![.replicas, .renewal, .unreachable].contains($0.cause)
+            }
+            for fault in faults where !known.contains(fault.cause) {
+                manager.logger.warning(fault.sentence)
+            }
+            known = faults.map(\.cause)
+        }
+    }
+
     private static func now() -> Timestamp {
         Timestamp(milliseconds: SystemClock.wallMilliseconds())
     }
@@ -76,6 +92,8 @@ final class LogHealthMonitor: Sendable {
             case .suspends: logger.error("decisions are suspended: \(finding.sentence)")
             // The manager knows that it runs, and has logged why it cannot write.
             case .problem where finding.aspect == .managers || finding.aspect == .kubernetes: break
+            // Each manager logs its own faults.
+            case .warning where finding.aspect == .managers && !manager.log.faults.isEmpty: break
             case .problem: logger.error(finding.sentence)
             case .warning:
                 if previous != nil || finding.aspect == .rights { logger.warning(finding.sentence) }

@@ -107,8 +107,11 @@ extension Manager {
         let session = ManagerSession(
             of: self, reader,
             ManagerPresence(log, identity, group: options.group, problem: options.problem) {
-                [passing = options.currentWarning] in
-                [warning, passing()].compactMap { $0 }.joined(separator: "; ")
+                [log, passing = options.currentWarning] in
+                // Readers see too few replicas for themselves, and this record shows that the brokers answer.
+                let faults = log.faults.filter { ![.replicas, .unreachable].contains($0.cause) }.map
+                { "a manager reports that \($0.sentence)" }
+                return ([warning, passing()].compactMap { $0 } + faults).joined(separator: "; ")
             },
             journalPartitionCount: Int32(clamping: projection.reader.header?.partitions ?? 1))
         request.observe { [shutdownRequested = session.shutdownRequested] _ in

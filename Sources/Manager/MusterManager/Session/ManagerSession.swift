@@ -76,6 +76,7 @@ final class ManagerSession: Sendable {
             tasks.addTask { await self.watchTopics() }
             tasks.addTask { await self.watchHeartbeats() }
             tasks.addTask { await self.healthMonitor.run() }
+            tasks.addTask { await self.healthMonitor.logFaults() }
             tasks.addTask { await self.presence.run() }
             let outcome = try await drive(loop)
             await reader.close()

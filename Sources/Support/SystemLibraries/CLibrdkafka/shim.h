@@ -1,6 +1,12 @@
 #include <librdkafka/rdkafka.h>
 #include <librdkafka/rdkafka_mock.h>
 
+// The C library declares this function only for _GNU_SOURCE.
+int memfd_create(const char *name, unsigned int flags);
+
+// A file in memory, for the keys that librdkafka reads by path. The flag is MFD_CLOEXEC: hooks do not inherit it.
+static inline int muster_memory_file(void) { return memfd_create("kafka-setting", 1); }
+
 // Swift cannot call the variadic function rd_kafka_producev. The payload is copied. If the call
 // succeeds, librdkafka owns the headers, otherwise the caller still owns them. A null pointer means
 // no key, or a tombstone.

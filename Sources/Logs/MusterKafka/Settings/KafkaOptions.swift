@@ -1,5 +1,5 @@
-import Glibc
 package import MusterLog
+package import MusterRuntime
 
 /// The address of a Kafka log and the settings of its clients.
 package struct KafkaOptions: Sendable {
@@ -11,9 +11,12 @@ package struct KafkaOptions: Sendable {
     package let prefix: String
     /// librdkafka's properties. They override those that Muster sets.
     package var properties: [(name: String, value: String)] = []
+    /// The path of a properties file. `properties` override its values.
+    package var file: String?
+    package var logger = Logger.silent
     /// The time-out of one request.
     package var timeout: Duration = .seconds(10)
-    /// How long a member of a manager group may send no heartbeats before it counts as failed.
+    /// The default of `session.timeout.ms`.
     package var sessionTimeout: Duration = .seconds(6)
 
     /// - Parameter url: `kafka://HOST:PORT[,HOST:PORT]/PREFIX`. The default prefix is `muster`.
@@ -64,35 +67,19 @@ package struct KafkaOptions: Sendable {
         }
     }
 
-    /// Takes properties from environment variables: `MUSTER_KAFKA_SECURITY_PROTOCOL` sets
-    /// `security.protocol`.
-    ///
     /// - Throws: `badProperty`.
-    package mutating func takeProperties(from environment: [String: String]) throws(LogError) {
-        let start = "MUSTER_KAFKA_"
-        for name in environment.keys.sorted()
-        where name.hasPrefix(start) && !KafkaVariables.others.contains(name) {
-            let property = name.dropFirst(start.count).lowercased().split(separator: "_")
-                .joined(separator: ".")
-            try set(property, environment[name] ?? "")
-        }
+    package mutating func take(_ client: KafkaClientChoice) throws(LogError) {
+        (file, logger) = (client.file, client.logger)
+        for (name, value) in client.properties { try set(name, value) }
     }
 
     /// Sets a property of librdkafka. It overrides earlier values. If `.file` follows the name of a
     /// secret, the value is the path of a file that contains the secret.
     ///
-    /// - Throws: `badProperty` if Muster depends on the property, or if the file cannot be read.
+    /// - Throws: `badProperty` if Muster depends on the property.
     package mutating func set(_ name: String, _ value: String) throws(LogError) {
         if let reason = Self.reserved[name] {
             throw .badProperty(name, reason: "it cannot be set, because \(reason)")
-        }
-        if name.hasSuffix(".file"), Self.secrets.contains(String(name.dropLast(5))) {
-            properties.append((String(name.dropLast(5)), try Self.secret(in: value, name)))
-            return
-        }
-        if name == "session.timeout.ms", let milliseconds = Int64(value), milliseconds > 0 {
-            sessionTimeout = .milliseconds(milliseconds)
-            return
         }
         properties.append((name, value))
     }
@@ -105,29 +92,13 @@ package struct KafkaOptions: Sendable {
         "sasl.oauthbearer.assertion.private.key.pem",
     ]
 
-    /// The content of a file, without the line end after its last line.
-    private static func secret(in path: String, _ name: String) throws(LogError) -> String {
-        var bytes = [UInt8](repeating: 0, count: secretMax + 1)
-        let file = fopen(path, "r")
-        defer { if let file { fclose(file) } }
-        let count = file.map { fread(&bytes, 1, bytes.count, $0) } ?? 0
-        guard let file, ferror(file) == 0 else {
-            throw .badProperty(name, reason: "\(path): \(String(cString: strerror(errno)))")
-        }
-        guard count <= secretMax, !bytes.prefix(count).contains(0) else {
-            throw .badProperty(
-                name,
-                reason: "\(path) must contain text of at most \(secretMax) bytes without NUL")
-        }
-        var text = String(decoding: bytes.prefix(count), as: UTF8.self)
-        if text.hasSuffix("\r\n") || text.hasSuffix("\n") { text.removeLast() }
-        if text.isEmpty { throw .badProperty(name, reason: "\(path) is empty") }
-        return text
+    /// For `sasl.password.file` it is `sasl.password`; nil if the property names no file with a secret.
+    static func secret(inFileOf property: String) -> String? {
+        secrets.first { "\($0).file" == property }
     }
 
-    private static let secretMax = 64 << 10
-
-    private static let reserved = [
+    /// The properties that Muster depends on, with the reason.
+    static let reserved = [
         "bootstrap.servers": "the URL names the brokers",
         "metadata.broker.list": "the URL names the brokers",
         "acks": "an append succeeds only when all in-sync replicas have the record",
@@ -153,6 +124,7 @@ package struct KafkaOptions: Sendable {
         "group.remote.assignor": "managers share partitions by range",
         "group.id": "managers share partitions by --manager-group",
         "group.instance.id": "a manager must leave its group as soon as it stops",
+        "log.queue": "Muster reads the log of librdkafka at once",
         "partitioner": "Muster chooses the partition of each record",
         "enable.sasl.oauthbearer.unsecure.jwt":
             "it is for tests of librdkafka; use sasl.oauthbearer.method=oidc",

@@ -1,6 +1,6 @@
 /// The content of a Java properties file, such as the configuration of a Kafka server or client.
-struct JavaProperties {
-    private(set) var values: [String: String] = [:]
+package struct JavaProperties {
+    package private(set) var values: [String: String] = [:]
 
     private typealias Text = ArraySlice<Unicode.Scalar>
 
@@ -8,12 +8,13 @@ struct JavaProperties {
     ///   - bytes: UTF-8 or, as older files, ISO 8859-1; with or without a byte order mark, and with any
     ///     line ends.
     ///   - isLatin: whether a file without the mark is ISO 8859-1 in any case, as it is for Kafka.
-    init(_ bytes: [UInt8], isLatin: Bool = false) {
+    ///   - hasEscapes: false if a backslash is a character like any other.
+    package init(_ bytes: [UInt8], isLatin: Bool = false, hasEscapes: Bool = true) {
         let isMarked = bytes.starts(with: [0xEF, 0xBB, 0xBF])
         let content = isMarked ? Array(bytes.dropFirst(3)) : bytes
         let decoded = isLatin && !isMarked ? nil : String(validating: content, as: UTF8.self)
-        let text =
-            decoded ?? String(String.UnicodeScalarView(content.map { Unicode.Scalar($0) }))
+        var text = decoded ?? String(String.UnicodeScalarView(content.map { Unicode.Scalar($0) }))
+        if !hasEscapes { text.replace(#"\"#, with: #"\\"#) }
         let parts = Array(text.replacing("\r\n", with: "\n").unicodeScalars)
             .split(omittingEmptySubsequences: false) { $0 == "\n" || $0 == "\r" }
         var line: Text = []
@@ -32,7 +33,7 @@ struct JavaProperties {
         add(line)
     }
 
-    subscript(name: String) -> String? { values[name].flatMap { $0.isEmpty ? nil : $0 } }
+    package subscript(name: String) -> String? { values[name].flatMap { $0.isEmpty ? nil : $0 } }
 
     private mutating func add(_ line: Text) {
         var (name, value, rest): ([UInt16], [UInt16], Text) = ([], [], line)

@@ -2,8 +2,8 @@
 ///
 /// Kafka reads it with Java's `StreamTokenizer`, which knows comments, both kinds of quotes, and the
 /// escapes of C. A value without quotes may have more kinds of characters here than there.
-struct LoginModule {
-    private(set) var options: [String: String] = [:]
+package struct LoginModule {
+    package private(set) var options: [String: String] = [:]
     private var rest: Substring.UnicodeScalarView
 
     private enum Token {
@@ -15,7 +15,7 @@ struct LoginModule {
         "a": "\u{7}", "b": "\u{8}", "t": "\t", "n": "\n", "v": "\u{B}", "f": "\u{C}", "r": "\r",
     ]
 
-    init(_ text: String) {
+    package init(_ text: String) {
         rest = text[...].unicodeScalars
         var name = ""
         while let token = next() {

@@ -12,13 +12,8 @@ enum KafkaTokens {
         guard value(of: mechanism, in: conf).uppercased() == "OAUTHBEARER",
             value(of: "security.protocol", in: conf).hasPrefix("sasl")
         else { return false }
-        let features = value(of: "builtin.features", in: conf).split(separator: ",")
-        guard features.contains("oidc") else {
-            throw .badProperty(
-                mechanism,
-                reason: "\(KafkaClient.library) was built without OAUTHBEARER tokens (OpenID "
-                    + "Connect); install a librdkafka that has them, or use SCRAM-SHA-512, PLAIN "
-                    + "or client certificates")
+        guard KafkaLibrary.hasTokens else {
+            throw .badProperty(mechanism, reason: KafkaLibrary.lackOfTokens)
         }
         guard value(of: "sasl.oauthbearer.method", in: conf) == "oidc" else {
             throw .badProperty(

@@ -1,10 +1,10 @@
 /// Certificates and keys in the PEM form.
-enum PEMText {
+package enum PEMText {
     private static let dashes = "-----"
 
     /// The same text with the lines that OpenSSL needs. Kafka accepts any white space instead, and a
     /// value that is continued with backslashes is a single line.
-    static func lined(_ bytes: [UInt8]) -> [UInt8] {
+    package static func lined(_ bytes: [UInt8]) -> [UInt8] {
         let text = String(decoding: bytes, as: UTF8.self)
         let parts = text.split(separator: dashes, omittingEmptySubsequences: false)
         var lines: [String] = []
