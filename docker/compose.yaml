@@ -16,21 +16,68 @@ services:
       - data:/var/lib/muster
     restart: unless-stopped
 
-  # Two managers on one broker. Its address is kafka:9092 inside the network and localhost:9094 outside.
-  manager:
+  # The profile kafka: a broker, two managers, three nodes of the example service, and the console at http://localhost:6878.
+  topics: &on-kafka
     profiles: [kafka]
     build: *build
-    image: muster
-    command: [manager, --partitions, "4"]
+    command: [topics, create]
     environment:
       MUSTER_LOG: kafka://kafka:9092/muster
     depends_on:
       kafka:
         condition: service_healthy
+
+  manager:
+    <<: *on-kafka
+    command: [manager]
+    depends_on: &after-topics
+      topics:
+        condition: service_completed_successfully
     deploy:
       replicas: 2
     restart: unless-stopped
 
+  policy:
+    <<: *on-kafka
+    command: [configure, --cluster, orders, --membership, events, --removal-delay, 1m, --timeout, 2m]
+    depends_on:
+      manager:
+        condition: service_started
+
+  console:
+    <<: *on-kafka
+    command: [serve, --listen, "0.0.0.0:6878"]
+    depends_on: *after-topics
+    ports:
+      - "127.0.0.1:6878:6878"
+    restart: unless-stopped
+
+  n1: &node
+    profiles: [kafka]
+    build:
+      <<: *build
+      target: service
+    command: ["kafka:9092", muster, orders, n1, ., n1]
+    depends_on:
+      policy:
+        condition: service_completed_successfully
+    volumes:
+      - n1:/var/lib/muster
+    restart: on-failure
+
+  n2:
+    <<: *node
+    command: ["kafka:9092", muster, orders, n2, ., n2]
+    volumes:
+      - n2:/var/lib/muster
+
+  n3:
+    <<: *node
+    command: ["kafka:9092", muster, orders, n3, ., n3]
+    volumes:
+      - n3:/var/lib/muster
+
+  # Its address is kafka:9092 inside the network and localhost:9094 outside.
   kafka:
     profiles: [kafka]
     image: apache/kafka:4.3.1
@@ -80,3 +127,6 @@ services:
 volumes:
   data:
   kafka:
+  n1:
+  n2:
+  n3:

@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
-"""A node that serves one file: service.py BROKERS PREFIX CLUSTER NODE FOLDER. Ctrl-C leaves the cluster."""
+"""A node that serves one file: service.py BROKERS PREFIX CLUSTER NODE FOLDER [HOST]. Ctrl-C leaves the cluster; SIGTERM only stops."""
+import atexit
 import functools
 import http.client
 import http.server
 import json
 import pathlib
+import signal
 import sys
 import threading
 import urllib.request
@@ -12,9 +14,9 @@ import uuid
 
 from confluent_kafka import Consumer, Producer, TopicPartition  # type: ignore[import-untyped]
 
-brokers, prefix, cluster, node, folder = sys.argv[1:]
+brokers, prefix, cluster, node, folder, host = [*sys.argv[1:], "127.0.0.1"][:6]
 data = pathlib.Path(folder, "data")
-server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), functools.partial(http.server.SimpleHTTPRequestHandler, directory=folder))
+server = http.server.ThreadingHTTPServer((host, 0), functools.partial(http.server.SimpleHTTPRequestHandler, directory=folder))
 threading.Thread(target=server.serve_forever, daemon=True).start()
 producer = Producer({"bootstrap.servers": brokers, "enable.idempotence": True, "partitioner": "murmur2_random"})
 consumer = Consumer({"bootstrap.servers": brokers, "group.id": node, "enable.auto.commit": False})
@@ -42,8 +44,10 @@ for topic, end in (f"{prefix}.members", 0), (f"{prefix}.commands", 1):
     for number in consumer.list_topics(topic, timeout=30).topics[topic].partitions:
         offsets = consumer.get_watermark_offsets(TopicPartition(topic, number))
         consumer.incremental_assign([TopicPartition(topic, number, offsets[end])])
-address = f"127.0.0.1:{server.server_port}"
+address = f"{host}:{server.server_port}"
 publish("nodeUp", address=address, blank=not data.exists())
+atexit.register(publish, "nodeDown")
+signal.signal(signal.SIGTERM, lambda *_: sys.exit())
 
 views: dict[str, dict[str, str]] = {}
 commands: set[str] = set()

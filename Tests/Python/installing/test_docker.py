@@ -63,7 +63,7 @@ class DockerTests(unittest.TestCase):
         # All later stages are based on this one, and the default target is the same image.
         self.assertEqual({words[0] for words in stages[2:]}, {stages[1][-1]})
         self.assertEqual(stages[-1], [stages[1][-1]])
-        self.assertEqual([words[0] for words in self.words("USER")], ["10001", "root", "10001", "root", "10001"])
+        self.assertEqual([words[0] for words in self.words("USER")], ["10001", *["root", "10001"] * 3])
 
     def test_the_health_check_of_the_broker_only_connects(self):
         kind, *command = self.compose["services"]["kafka"]["healthcheck"]["test"]
@@ -80,7 +80,8 @@ class DockerTests(unittest.TestCase):
     def test_every_command_and_flag_is_the_programs(self):
         settings = subprocess.run([MUSTER, "config", "show", "--origin", "-o", "json"], capture_output=True, text=True,
                                   timeout=PATIENCE).stdout + (ROOT / "docs/reference.md").read_text()
-        commands = [service["command"] for service in self.compose["services"].values() if "build" in service]
+        commands = [service["command"] for service in self.compose["services"].values()
+                    if "build" in service and service["build"].get("target") != "service"]
         commands += [json.loads(" ".join(words)) for words in self.words("CMD")]
         for command in commands:
             words = command[:1] if command[0] != "demo" else command[:2]
@@ -115,8 +116,6 @@ class DockerTests(unittest.TestCase):
                 self.assertTrue((folder / service["build"]["dockerfile"]).is_file(), name)
             for volume in service.get("volumes", []):
                 self.assertIn(volume.split(":")[0], self.compose["volumes"])
-            for other in service.get("depends_on", {}):
-                self.assertIn("healthcheck", services[other])
             for port in service.get("ports", []):
                 self.assertTrue(port.startswith("127.0.0.1:"), "open to the network")
         (server,) = re.findall(r"kafka://([^/]+)/", services["manager"]["environment"]["MUSTER_LOG"])

@@ -55,7 +55,7 @@ class ImageTests(unittest.TestCase):
         roots = images.ROOTS
         shutil.rmtree(roots, ignore_errors=True)
         roots.mkdir()
-        for target in ("muster", "etcd", "rabbitmq"):
+        for target in ("muster", "service", "etcd", "rabbitmq"):
             name = "muster" if target == "muster" else f"muster-{target}"
             cls.buildah("build", "--pull-never", "--layers", "--volume", f"{toolchain}:/toolchain:ro", "--volume", f"{BUILD}:/src/.build",
                         "--file", ROOT / "docker/Dockerfile", "--target", target, "--tag", f"localhost/{name}", ROOT)
