@@ -9,6 +9,8 @@ package struct BenchmarkSettings: Sendable {
     /// The address `host:port` of a Kafka broker to measure on; nil for the benchmarks without
     /// Kafka.
     package var brokers: String?
+    /// A folder with a librdkafka, and a `client.properties` for TLS and SCRAM at that broker.
+    package var login: String?
     /// Whether to include benchmarks that take very long.
     package var isLong = false
     /// The number of clusters in the log with a blocked removal, before the division.
@@ -37,6 +39,7 @@ package struct BenchmarkSettings: Sendable {
             case ("-o", "table"): isJSON = false
             case ("--only", let name?): only = name
             case ("--brokers", let servers?): brokers = servers
+            case ("--login", let folder?): login = folder
             case ("--beside", let path?): earlierProgram = path
             case ("--divide", let text?): divisor = try Self.number(text, of: argument)
             case ("--clusters", let text?): clusterCount = try Self.number(text, of: argument)

@@ -42,7 +42,15 @@ struct KafkaBenchmark {
         }
         let ofList = MemberListBenchmark(brokers: brokers, program: program, settings: settings)
             .benchmarks
-        return all + ofList + besideEarlierRelease
+        let withLogin =
+            settings.login.map {
+                [
+                    LoginBenchmark(
+                        brokers: brokers, folder: $0, program: program, rounds: settings.rounds
+                    ).benchmark
+                ]
+            } ?? []
+        return all + ofList + withLogin + besideEarlierRelease
             + (settings.isLong || settings.only != nil ? [long] : [])
     }
 

@@ -3,7 +3,7 @@ import re
 
 import pytest
 from fixtures.built import BUILD
-from fixtures.programs import succeed
+from fixtures.programs import succeed, succeed_in_python
 
 FIGURE = re.compile(r"\| at (least|most) ")
 
@@ -15,4 +15,4 @@ def test_the_benchmarks_print_figures():
 
 @pytest.mark.step("benchmarks-kafka", "kafka")
 def test_the_benchmarks_on_kafka_print_figures(kafka):
-    assert FIGURE.search(succeed(BUILD / "muster-benchmarks", "--divide", 2000, "--long", "--brokers", kafka))
+    assert FIGURE.search(succeed_in_python("kafka_log.benchmark_broker", BUILD / "muster-benchmarks", "--divide", 2000, "--long"))

@@ -201,7 +201,6 @@ SCENES = {
     "recovery": after("publishing", 3),
     "upgrading": after("existing-etcd", 3),
     "copies": nats_without_a_disk,
-    "kafka": running_brokers(3),
     "kafka-controllers": running_controllers,
     "managers": running_brokers(1),
     "monitoring": after("publishing", 3),
@@ -211,4 +210,4 @@ SCENES = {
     "zookeeper": running_zookeeper,
 }
 # The guides whose scenes need KAFKA_HOME.
-WITH_KAFKA = ("kafka", "kafka-controllers", "managers")
+WITH_KAFKA = ("kafka-controllers", "managers")

@@ -43,7 +43,7 @@ class Brokers:
         Processes that it leaves running must not keep a pipe of this process open.
         """
         with tempfile.TemporaryFile("w+") as output:
-            done = subprocess.run([f"{HOME}/{name}", *map(str, arguments)], stdin=subprocess.DEVNULL, stdout=output,
+            done = subprocess.run([f"{os.environ['KAFKA_HOME']}/{name}", *map(str, arguments)], stdin=subprocess.DEVNULL, stdout=output,
                                   stderr=subprocess.STDOUT, timeout=2 * LIMIT)
             output.seek(0)
             said = output.read()
@@ -161,12 +161,12 @@ class Sender:
 
     HEADERS = [("content-type", "application/cloudevents+json")]
 
-    def __init__(self, log):
+    def __init__(self, log, login=None):
         self.log = log
         self.acknowledged, self.failed = set(), []
         self.producer = confluent_kafka.Producer({
             "bootstrap.servers": log.servers, "enable.idempotence": True, "partitioner": "murmur2_random",
-            "message.timeout.ms": 1000 * LIMIT, "linger.ms": 0, "log_level": 0})
+            "message.timeout.ms": 1000 * LIMIT, "linger.ms": 0, "log_level": 0, **(login or {})})
 
     def send(self, event, topic="events"):
         """Sends an event. Only facts are counted, not heartbeats."""

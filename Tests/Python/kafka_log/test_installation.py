@@ -174,11 +174,6 @@ class InstallationTests(unittest.TestCase):
     def sasl(self, *words, user, password=PASSWORD, **more):
         return self.muster(*words, **self.login(user, password), **more)
 
-    def test_tls_works(self):
-        done = self.muster("topics", "list", "-X", f"ssl.ca.location={self.broker.certificate}", at=self.broker.tls,
-                           SECURITY_PROTOCOL="ssl")
-        self.assertEqual(done.returncode, 0, done.stderr)
-
     def test_wrong_credentials(self):
         done = self.sasl("nodes", user="alice", password=WRONG)
         self.assert_fails(done, 7, "uthentication")

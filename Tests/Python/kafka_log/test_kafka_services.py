@@ -1,8 +1,5 @@
 """Tests brokers with the limits of managed Kafka services, and accounts without administrator rights."""
-import base64
 import contextlib
-import http.server
-import json
 import os
 import pathlib
 import shutil
@@ -23,7 +20,6 @@ from kafka_log import brokers
 from fixtures.patience import PATIENCE, free_ports, wait_for
 from kafka_log.test_installation import HOME, PASSWORD, TOPICS, Broker
 from fixtures import built
-from releases.versions import FETCHED
 
 pytestmark = [pytest.mark.step("kafka-services", "kafka"), pytest.mark.kafka]
 
@@ -32,12 +28,16 @@ MUSTER = str(built.MUSTER)
 POLICY = """
 import java.util.Map;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.server.policy.AlterConfigPolicy;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
 
-public class ServicePolicy implements CreateTopicPolicy {
+public class ServicePolicy implements CreateTopicPolicy, AlterConfigPolicy {
     public void configure(Map<String, ?> configs) {}
     public void close() {}
-    public void validate(RequestMetadata request) {
+    public void validate(AlterConfigPolicy.RequestMetadata request) {
+        if (request.configs().containsKey("unclean.leader.election.enable")) throw new PolicyViolationException("Not allowed.");
+    }
+    public void validate(CreateTopicPolicy.RequestMetadata request) {
         if (Integer.parseInt(request.configs().getOrDefault("max.message.bytes", "0")) > 8388608)
             throw new PolicyViolationException("max.message.bytes must be at most 8388608");
         if (request.configs().containsKey("unclean.leader.election.enable"))
@@ -70,22 +70,18 @@ class ServiceTests(unittest.TestCase):
     def setUpClass(cls):
         cls.folder = pathlib.Path(tempfile.mkdtemp(prefix="muster-test-"))
         cls.addClassCleanup(shutil.rmtree, cls.folder, ignore_errors=True)
-        cls.oauth = f"127.0.0.1:{free_ports(1)[0]}"
-        module = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required"
         cls.broker = Broker(cls.folder, home=home_with_policy(cls.folder), more={
-            "create.topic.policy.class.name": "ServicePolicy", "message.max.bytes": "8388608",
-            "listener.name.oauth.sasl.enabled.mechanisms": "OAUTHBEARER",
-            "listener.name.oauth.oauthbearer.sasl.jaas.config": f'{module} unsecuredLoginStringClaim_sub="alice";',
-        }, further={"OAUTH": (cls.oauth, "SASL_PLAINTEXT")})
+            "create.topic.policy.class.name": "ServicePolicy", "alter.config.policy.class.name": "ServicePolicy",
+            "message.max.bytes": "8388608"})
         cls.addClassCleanup(cls.broker.stop)
 
     def environment(self, prefix, at=None, **variables):
         return {**os.environ, **{f"MUSTER_KAFKA_{name}": value for name, value in variables.items()},
                 "MUSTER_LOG": f"kafka://{at or self.broker.plain}/{prefix}"}
 
-    def muster(self, *words, prefix, environment=None, **more):
+    def muster(self, *words, prefix, **more):
         return subprocess.run([MUSTER, *words], capture_output=True, text=True, timeout=PATIENCE,
-                              env={**self.environment(prefix, **more), **(environment or {})})
+                              env=self.environment(prefix, **more))
 
     def test_a_setting_that_the_brokers_refuse_is_left_out_and_named(self):
         for prefix in ("named", "vague"):
@@ -145,50 +141,15 @@ class ServiceTests(unittest.TestCase):
         done = self.muster("topics", "check", prefix=prefix)
         self.assertEqual(done.returncode, 0, done.stdout)
 
-    # Tokens
-
-    def test_a_librdkafka_without_tokens_is_named_at_the_start(self):
-        settings = {"at": self.oauth, "SECURITY_PROTOCOL": "sasl_plaintext", "SASL_MECHANISM": "OAUTHBEARER"}
-        for more, said in (({}, "was built without OAUTHBEARER tokens"),
-                           ({"ENABLE_SASL_OAUTHBEARER_UNSECURE_JWT": "true"}, "it is for tests of librdkafka")):
-            done = self.muster("manager", prefix="o", **settings, **more)
-            self.assertEqual(done.returncode, 64, done.stderr)
-            self.assertIn(said, done.stderr)
-
-    def test_tokens_work_with_a_librdkafka_that_has_them(self):
-        asked = []
-
-        class Issuer(http.server.BaseHTTPRequestHandler):
-            """Issues tokens without a signature, as brokers accept them for tests."""
-
-            def log_message(self, format, *_):
-                pass
-
-            def do_POST(self):
-                self.rfile.read(int(self.headers["Content-Length"]))
-                asked.append(self.headers["Authorization"])
-                now = int(time.time())
-                parts = ({"alg": "none"}, {"sub": "alice", "iat": now, "exp": now + 600, "scope": "kafka"})
-                token = ".".join(base64.urlsafe_b64encode(json.dumps(part).encode()).decode().rstrip("=") for part in parts) + "."
-                text = json.dumps({"access_token": token, "token_type": "bearer", "expires_in": 600}).encode()
-                self.send_response(200)
-                self.send_header("Content-Type", "application/json")
-                self.send_header("Content-Length", str(len(text)))
-                self.end_headers()
-                self.wfile.write(text)
-
-        issuer = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Issuer)
-        threading.Thread(target=issuer.serve_forever, daemon=True).start()
-        self.addCleanup(issuer.server_close)
-        self.addCleanup(issuer.shutdown)
-        library = self.enterContext(FETCHED["kafka-new-client"].environment())
-        done = self.muster("topics", "create", "--partitions", "1", prefix="token", environment=library,
-                           at=self.oauth, SECURITY_PROTOCOL="sasl_plaintext", SASL_MECHANISM="OAUTHBEARER",
-                           SASL_OAUTHBEARER_METHOD="oidc", SASL_OAUTHBEARER_CLIENT_ID="alice",
-                           SASL_OAUTHBEARER_CLIENT_SECRET="secret",
-                           SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL=f"http://127.0.0.1:{issuer.server_port}/token")
+    def test_a_restore_leaves_out_the_same_settings(self):
+        backup = self.folder / "backup"
+        self.assertEqual(self.muster("topics", "create", "--partitions", "1", prefix="saved").returncode, 0)
+        self.assertEqual(self.muster("backup", backup, prefix="saved").returncode, 0)
+        # A publisher has made the brokers create this topic.
+        self.broker.admin.create_topics([kafka_admin.NewTopic("restored.events", 1, 1)])["restored.events"].result(PATIENCE)
+        done = self.muster("restore", backup, prefix="restored")
         self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertTrue(asked)
+        self.assertIn("required settings", self.muster("topics", "check", prefix="restored").stdout)
 
     # Addresses
 

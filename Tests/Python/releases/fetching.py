@@ -129,3 +129,8 @@ def librdkafka(version: str, _source: str) -> Variables:
 
     paths = [str(kept(f"librdkafka-{version}", fetch)), os.environ.get("LD_LIBRARY_PATH")]
     yield {"LD_LIBRARY_PATH": ":".join(filter(None, paths)), "MUSTER_TEST_LIBRDKAFKA": version}
+
+
+def packaged_librdkafka(*_: str) -> contextlib.AbstractContextManager[dict[str, str]]:
+    folder = subprocess.check_output([ROOT / "scripts/librdkafka"], text=True).strip()
+    return contextlib.nullcontext({"LD_LIBRARY_PATH": folder, "MUSTER_TEST_LIBRDKAFKA": folder.rpartition("-")[2]})

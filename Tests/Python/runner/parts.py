@@ -28,6 +28,7 @@ ALL = [
     Part("etcd", 6),
     Part("systemd", 4, patience=SLOW_SERVERS),
     Part("kafka", 4, patience=SLOW_SERVERS),
+    Part("kafka-production", 3, patience=SLOW_SERVERS),
     Part("controllers", 2, patience=SLOW_SERVERS),
     Part("nats", 4, patience=SLOW_SERVERS),
     Part("zookeeper", 3, patience=SLOW_SERVERS),
