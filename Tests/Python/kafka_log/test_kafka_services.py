@@ -35,10 +35,10 @@ public class ServicePolicy implements CreateTopicPolicy, AlterConfigPolicy {
     public void configure(Map<String, ?> configs) {}
     public void close() {}
     public void validate(AlterConfigPolicy.RequestMetadata request) {
-        if (request.configs().containsKey("unclean.leader.election.enable")) throw new PolicyViolationException("Not allowed.");
+        validate(new CreateTopicPolicy.RequestMetadata(request.resource().name(), null, null, null, request.configs()));
     }
     public void validate(CreateTopicPolicy.RequestMetadata request) {
-        if (Integer.parseInt(request.configs().getOrDefault("max.message.bytes", "0")) > 8388608)
+        if (Integer.parseInt(java.util.Objects.toString(request.configs().get("max.message.bytes"), "0")) > 8388608)
             throw new PolicyViolationException("max.message.bytes must be at most 8388608");
         if (request.configs().containsKey("unclean.leader.election.enable"))
             throw new PolicyViolationException(
