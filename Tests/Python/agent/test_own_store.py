@@ -41,7 +41,7 @@ MISTAKES = {
         "prepareNode", "deleted files of the agent", "shutil.rmtree(FOLDER, ignore_errors=True)", "[shutil.rmtree(each) if each.is_dir() else each.unlink() for each in DATA.iterdir()]"),
     "the server dies with its hook": ("startMember", "ended with its hook", ", start_new_session=True", ""),
     "a member is stopped": ("stopMember", "member of the group", "    refuse_member(command)\n    if is_running():", "    if is_running():"),
-    "a success without effect": ("transferLeadership", "had no effect", 'ask(OWN, "PUT", "/leader", to)', "pass"),
+    "a success without effect": ("transferLeadership", "had no effect", 'ask(OWN, "PUT", "/leader", to)', "return"),
     "another node is removed": (
         "removeMember", "check-3", "if name[\"node\"] == command[\"node\"]]:\n", "if address != OWN]:\n"),
     "a number has the wrong type": ("observe", "/groups/0/term", '"term": str(status["term"] if has_joined else 0)', '"term": [status["term"]]'),

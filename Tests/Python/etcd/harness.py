@@ -49,17 +49,6 @@ class EtcdMuster(Muster):
         self.start(f"agent-{server.name}", members.agent(self.program, "kv", server, *more, client=client))
         self.agents[server.name] = self.processes[-1]
 
-    def views(self, node, start=0):
-        """The views that the node has published on heartbeats about the group that it leads, from an offset on, newest
-        last.
-        """
-        said = [json.loads(value) for _, value in rows(self.folder / "muster.db", "heartbeats", start)]
-        return [group["view"] for each in said if each["node"] == node for group in each.get("groups", []) if "view" in group]
-
-    def offset(self):
-        """The offset of the next heartbeat."""
-        return len(rows(self.folder / "muster.db", "heartbeats"))
-
     def roles(self, name):
         """The roles that the node had in etcd's lists of members, in order. The journal has them however short they were."""
         lists = [row["sentence"].split() for row in self.journal() if row["event"] == "configurationObserved"]

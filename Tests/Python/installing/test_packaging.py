@@ -462,6 +462,8 @@ class ChartTests(unittest.TestCase):
         schema = json.loads((ROOT / "packaging/helm/muster/values.schema.json").read_text())
         # `pause` has the options of every request.
         policy = {*self.options("configure", "--help")} - {*self.options("pause", "--help"), "file"}
+        # These are for clusters without Raft.
+        policy -= {"membership", "liveness", "sync"}
         self.assertEqual(set(schema["properties"]["etcd"]["properties"]["policy"]["properties"]), policy)
         errands = {"help", "version", "check", "change-running", "founders", "ports", "ready", "force-new-cluster"}
         for command in ("manager", "agent"):
