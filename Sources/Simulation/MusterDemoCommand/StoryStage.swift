@@ -34,7 +34,11 @@ package struct StoryStage: Sendable {
         let managed = try await LogChoice.open(url, for: .write)
         try await JournalCreator(log: managed, partitions: options.partitions).createIfMissing()
         log = isManaged ? try await LogChoice.open(url, for: .write) : managed
-        let own = Manager(log: managed, options: options, logger: call.logger)
+        // The story itself tells who joins and leaves.
+        let format = call.text(StandardOptions.logFormat.name).flatMap(Logger.Format.init) ?? .text
+        let logger =
+            call.logger.level == .notice ? Logger(level: .warning, format: format) : call.logger
+        let own = Manager(log: managed, options: options, logger: logger)
         manager = isManaged ? [Service("manager") { try await own.run() }] : []
         start = call.context.now()
         self.call = call
