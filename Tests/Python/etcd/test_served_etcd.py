@@ -67,7 +67,7 @@ class ServedEtcdTests(SystemdCase):
         self.assertEqual(self.ask("log", "--event", "commandIssued", "-o", "jsonl"), "")
         self.assertEqual(self.old[2].run("systemctl show --property NRestarts --value muster-agent@e3").stdout, "1\n")
         self.ask("configure", "--removal", "observe", "--voters-min", "3", *WAIT)
-        self.manager.run("cd /var/lib/muster; muster backup muster.backup; chown muster muster.backup")
+        self.manager.run("mkdir -p /var/backups; muster backup /var/backups/muster.backup")
 
     def replace_a_machine_and_kill_the_manager(self) -> None:
         self.scene.reader.run(guide("existing-etcd").steps(4))
