@@ -44,6 +44,8 @@ final class LogHealthMonitor: Sendable {
             logNewFindings(judgement, after: previous)
             previous = judgement
             manager.options.onJudgement(judgement)
+            // Such a judgement has not looked at the journal.
+            if judgement.suspends(for: .brokers) { return }
             let isBroken = judgement.suspends(for: .journal)
             if state.withLock({ $0.isJournalBroken }) != isBroken {
                 updateAssignment { $0.isJournalBroken = isBroken }
