@@ -114,6 +114,7 @@ class AddressTests(ControllerCase):
         wrong.advertised = wrong.address
         wrong.start()
         self.until("the problem ends", lambda: sentence not in self.status())
+        self.muster.wait("kafka", "group/controllers=healthy")
         self.request("remove", leader.name)
         self.muster.wait("kafka", f"node/{leader.name}=removed", "group/controllers=healthy")
 

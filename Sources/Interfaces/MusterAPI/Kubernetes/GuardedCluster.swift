@@ -20,6 +20,8 @@ struct GuardedCluster: Sendable {
     static let principal = Principal(unchecked: "kubernetes")
     /// How long the gate waits for an outcome. An admission review has at most thirty seconds.
     static let outcomeLimit = Duration.seconds(8)
+    /// The agent of a server that hangs answers only after four of its requests have timed out in turn.
+    private static let permitLimit = Duration.seconds(14)
 
     /// Nil if the log does not know the cluster.
     func state() async throws -> ClusterState? { try await log.projection().reader.state(of: id) }
@@ -39,7 +41,8 @@ struct GuardedCluster: Sendable {
             id: .random(), principal: Self.principal, reason: reason,
             validFor: Request.validityDefault, onlyAt: nil, overrides: overrides, action: action)
         request.permit = permit
-        let limit: Duration? = if case .finish = action { nil } else { Self.outcomeLimit }
+        let usual = action.asksForPermit ? Self.permitLimit : Self.outcomeLimit
+        let limit: Duration? = if case .finish = action { nil } else { usual }
         let run = RequestRun(request, from: self, limit: limit, isDry: isDry)
         if action.asksForPermit, !isDry {
             return try await PatientPermitRequest(run: run, patience: .zero).outcome()
