@@ -81,10 +81,10 @@ class Controller:
         self.kill()
         self.kraft.neighbours.lose(self.data)
 
-    def listens(self):
+    def listens(self, address=None):
         assert self.process.poll() is None, f"{self.name} has ended"
         with socket.socket() as probe:
-            return probe.connect_ex(("127.0.0.1", int(self.address.split(":")[1]))) == 0
+            return probe.connect_ex(("127.0.0.1", int((address or self.address).split(":")[1]))) == 0
 
     def directory_id(self):
         lines = (self.data / "meta.properties").read_text().splitlines()

@@ -69,6 +69,7 @@ class PermitTests(test_kraft_controllers.ControllerCase):
         self.first.process.wait()
         self.write(second, "orders")
         self.first.start()
+        self.until("its broker serves", lambda: self.first.listens(self.first.broker))
         self.write(self.first, "single")
         self.agents[self.first].send_signal(signal.SIGCONT)
         self.until("the permit ends", lambda: not self.node(self.first).get("heldUntil"))

@@ -39,7 +39,7 @@ def enter_namespaces() -> None:
         return
     require_namespaces()
     environment = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
-    os.execvpe("unshare", [*UNSHARE, sys.executable, *sys.argv], environment)
+    os.execvpe("unshare", [*UNSHARE, sys.executable, *sys.orig_argv[1:]], environment)
 
 
 class Disk:
