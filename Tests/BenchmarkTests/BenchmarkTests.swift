@@ -86,7 +86,8 @@ import Testing
         let names = try Self.documentedNames()
         #expect(names.count > 20)
         for name in names {
-            let brokers = name.hasPrefix("Kafka") ? ["--brokers", "unused"] : []
+            let brokers =
+                name.hasPrefix("Kafka") ? ["--brokers", "unused", "--login", "unused"] : []
             let run = BenchmarkRun(
                 try BenchmarkSettings(["--only", name, "--beside", "unused"] + brokers))
             let figuresMax =
