@@ -12,6 +12,7 @@ struct HookLeftoversTests {
     /// Starts a process like that of a hook. If it is stubborn, it ignores SIGTERM.
     private func leftover(
         _ data: String, action: String, isStubborn: Bool = false,
+        command: Int = 7,
         in company: ChildProcess.Company = .group
     ) throws -> pid_t {
         let nothing = open("/dev/null", O_RDWR | O_CLOEXEC)
@@ -20,7 +21,7 @@ struct HookLeftoversTests {
         return try ChildProcess.start(
             ["/bin/sh", "-c", text],
             environment: [
-                "PATH=/usr/bin:/bin", "MUSTER_COMMAND=7:0:0000000000000007",
+                "PATH=/usr/bin:/bin", "MUSTER_COMMAND=\(command):0:0000000000000007",
                 "MUSTER_ACTION=" + action, "MUSTER_DATA=" + data,
             ], streams: (nothing, nothing, nothing), in: company)
     }
@@ -43,17 +44,26 @@ struct HookLeftoversTests {
                 folder: try NodeFolder(data, cluster: AgentWorld.cluster, node: AgentWorld.node),
                 executor: HookExecutor(folder: try HookFolder(folder.path), data: data),
                 logger: .silent)
-            let copy = try leftover(data, action: "syncGroup", in: .session)
+            let unfinished = AgentNote.began(
+                CommandID(sequence: SequenceNumber(7), index: 0, prefix: 7),
+                executor: NodeIdentity(
+                    AgentWorld.node, store: Identifier(high: 1, low: 1), start: Incarnation(1)),
+                action: "syncGroup", notAfter: .zero)
+            _ = try LocalFile.replace(data + "/muster-journal", with: SummedLine.encode(unfinished))
+            let copy = try leftover(data, action: "syncGroup")
+            let copyingServer = try leftover(data, action: "syncGroup", in: .session)
+            let ofFinishedCopy = try leftover(data, action: "syncGroup", command: 6)
             let change = try leftover(data, action: "addMember")
             let stubborn = try leftover(data, action: "prepareNode", isStubborn: true)
             let server = try leftover(data, action: "startMember")
             let restarted = try leftover(data, action: "addMember", in: .session)
             let neighbour = try leftover(folder.path + "/n11", action: "syncGroup")
-            defer { for process in [server, restarted, neighbour] { kill(-process, SIGKILL) } }
+            let servers = [server, restarted, copyingServer, ofFinishedCopy]
+            defer { for process in servers + [neighbour] { kill(-process, SIGKILL) } }
             // Directly after its start, a process does not show its variables yet.
             try await eventually("the processes can be found") {
                 let found = ProcessTable.processes { $0.contains("MUSTER_DATA=" + data) }
-                return Set(found).isSuperset(of: [copy, change, stubborn, server, restarted])
+                return Set(found).isSuperset(of: [copy, change, stubborn] + servers)
             }
             let work = Task { try await agent.run() }
             var left: Set = [copy, change, stubborn]
@@ -61,7 +71,7 @@ struct HookLeftoversTests {
                 left = left.filter { !hasEnded($0) }
                 return left.isEmpty
             }
-            #expect(!hasEnded(server) && !hasEnded(restarted) && !hasEnded(neighbour))
+            #expect(!servers.contains(where: hasEnded) && !hasEnded(neighbour))
             work.cancel()
             try await work.value
         }

@@ -45,9 +45,15 @@ package protocol Executor: Sendable {
 
     /// Gets what the agent knows of its cluster, before each observation.
     func learn(_ surroundings: () -> Surroundings)
+
+    /// Whether only `observe` can tell that the node has lost its data. See `DataPresence`.
+    var isOnlyWitnessOfData: Bool { get }
 }
 
 extension Executor {
+    /// An executor whose data the agent finds on the disk.
+    package var isOnlyWitnessOfData: Bool { false }
+
     /// An executor that needs no address.
     package func serving(at address: String) -> any Executor { self }
 

@@ -47,7 +47,10 @@ struct LifecycleFacts: ListComponent {
         case .nodeUp:
             let loss: ListEvent.Loss? =
                 identity.isOtherDisk ? .otherDisk : event.blank == true ? .blank : nil
-            start(up, loss, &decision)
+            let isUnverified =
+                identity.isOtherDisk && event.blank == false
+                || known?.refused == .ownData(event.node)
+            start(up, loss, hasOwnData: isUnverified && !up.blank, &decision)
         case .nodeDown: stop(reason, &decision)
         case .nodeLeaving: leave(reason, &decision)
         case .synced: decision.admit(.copied)
@@ -95,13 +98,20 @@ struct LifecycleFacts: ListComponent {
     }
 
     /// The new process may not know the open copy, and may have other data than a request has given up.
-    private func start(_ up: NodeUp, _ loss: ListEvent.Loss?, _ decision: inout NodeDecision) {
+    private func start(
+        _ up: NodeUp, _ loss: ListEvent.Loss?, hasOwnData: Bool, _ decision: inout NodeDecision
+    ) {
         decision.record(.list(.cameUp(up)))
         if decision.node.removal != nil {
             decision.record(.removal(.cancelled(decision.name, why: .heard)))
         }
         decision.endJoin(.targetRestarted, .ended(decision.name, .nodeRestarted))
         if let loss { decision.loseData(loss) }
+        if hasOwnData, decision.node.listing.isMember, !decision.node.listing.isSynced {
+            decision.record(
+                .node(
+                    .joinRefused(decision.name, store: up.identity.store, .ownData(decision.name))))
+        }
         joins.advance(&decision)
     }
 

@@ -48,7 +48,7 @@ struct ListJoins: ListComponent {
     private func refusalOfAutomation(_ node: NodeState, founds: Bool) -> Refusal? {
         let name = node.identity.node
         if node.listing.isExcluded { return .excluded(name) }
-        if node.listing.isMember { return nil }
+        if node.listing.isMember { return node.refused == .ownData(name) ? node.refused : nil }
         // This comes first, so that nobody adds an unlisted node without knowing what that overwrites.
         if hasData && !founds && !node.blank { return .ownData(name) }
         return JoinAdmission(situation).refusalByJoinPolicy(name)

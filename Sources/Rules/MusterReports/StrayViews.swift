@@ -11,7 +11,7 @@ package import MusterVerdicts
 /// one.
 ///
 /// ```
-///              ┌─► ended     the server has stopped or follows, or the group has arrived at that view
+///              ┌─► ended     the server follows, its data is gone, or the group has arrived at that view
 /// recorded ────┤
 ///              └─► accepted  by request, or after a lease in which the known voters had no other leader
 /// ```
@@ -138,6 +138,7 @@ package struct StrayViews: RuleComponent {
         {
             return true
         }
+        if keepsOtherHistory(stray, nodeState, group.recordedState) { return false }
         switch group.selfReportedState(node) {
         case .leader, .candidate: return false
         case .follower, .learner: return true
@@ -152,6 +153,17 @@ package struct StrayViews: RuleComponent {
             return situation.hasRecentHeartbeat(node)
                 && situation.hasPassed(max(stray.since, nodeState.started) + policy.lease)
         }
+    }
+
+    /// Whether a newcomer still has the data of a group that shares no member with the recorded one. Its terms
+    /// and indexes cannot be compared with the group's, so only the end of that data ends the view.
+    /// A removed disk is cleared before it joins anyway.
+    private func keepsOtherHistory(_ stray: Stray, _ nodeState: NodeState, _ recorded: GroupState)
+        -> Bool
+    {
+        let members = stray.configuration.members.map(\.node)
+        return members.contains(nodeState.identity.node) && !members.contains { recorded.has($0) }
+            && nodeState.listed(stray.group) != nil && tombstones[nodeState.identity.store] == nil
     }
 
     /// The leader that a majority has confirmed within the last lease; nil if there is none, or if

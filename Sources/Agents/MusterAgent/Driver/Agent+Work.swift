@@ -26,7 +26,9 @@ extension Agent {
                 "the local journal contains damaged lines, which are ignored",
                 ["lines": .number(Int64(journal.damaged))])
         }
-        let leftovers = await HookLeftovers.end(in: folder.path)
+        let leftovers = await HookLeftovers.end(
+            in: folder.path,
+            ofCommands: Set(journal.memory.unfinishedCommands.map { "\($0)" }).contains)
         if leftovers.found > 0 {
             logger.warning(
                 "an earlier agent of this node left running programs, which were ended",
@@ -157,8 +159,10 @@ extension Agent {
                 "command": .of(work.id), "node": .of(work.command.node),
                 "group": .text(work.command.group?.text ?? ""),
             ])
-        var outcome = await executor.carryOut(work) { [mailbox] progress in
-            mailbox.send(.progress(work.id, progress))
+        var outcome = await guardingData(against: work.command.action) {
+            await executor.carryOut(work) { [mailbox] progress in
+                mailbox.send(.progress(work.id, progress))
+            }
         }
         if case .prepareNode = work.command.action, case .failed(let failure, _) = outcome,
             failure.code == .unsupported, await isBlank()
@@ -174,6 +178,21 @@ extension Agent {
         }
         witness?.ended(work, outcome)
         mailbox.send(.finished(work.id, outcome))
+    }
+
+    /// Keeps a command for a blank disk away from data that has just come back.
+    private func guardingData(against action: Command.Action, _ run: () async -> CommandOutcome)
+        async -> CommandOutcome
+    {
+        guard executor.isOnlyWitnessOfData, action.isOnOwnNode else { return await run() }
+        do {
+            if try await BlockingThread.run(dataPresence.awaitsEarlierData) { _ = try await look() }
+            try await BlockingThread.run { try dataPresence.beginCommand(action) }
+        } catch {
+            return .failed(.failed, "not begun: \(error)")
+        }
+        defer { dataPresence.endCommand() }
+        return await run()
     }
 
     /// Whether there is nothing to clear, so that no program is needed for it.
@@ -249,13 +268,32 @@ extension Agent {
             throw .replaced("the files of the agent in \(folder.path) are gone")
         }
         do throws(ExecutorProblem) {
-            let seen = try await executor.observe()
+            let activity = dataPresence.activity
+            var seen = try await executor.observe()
+            seen.isStated = executor.isOnlyWitnessOfData
+            if seen.isStated { try await compareData(in: seen, since: activity) }
             witness?.observed(true)
             return seen
         } catch {
             witness?.observed(false)
             throw error
         }
+    }
+
+    private func compareData(in seen: NodeObservation, since activity: DataPresence.Activity)
+        async throws(ExecutorProblem)
+    {
+        let reason: String?
+        do throws(LocalProblem) {
+            reason = try await BlockingThread.run { () throws(LocalProblem) in
+                try dataPresence.reasonForNewStart(after: seen, since: activity)
+            }
+        } catch {
+            // A full disk must not hide the servers that still run on it.
+            if !seen.blank { return }
+            throw .unavailable(error.description)
+        }
+        if let reason { throw .replaced(reason) }
     }
 
     /// It has no advice, because the right step depends on the other members.

@@ -25,6 +25,7 @@ public struct Agent: Sendable {
     let witness: (any AgentWitness)?
     let startCheck = StartCheck()
     let dataWatch = DataWatch()
+    let dataPresence: DataPresence
     private let closesLog: Bool
     private let leaves: Bool
 
@@ -91,6 +92,7 @@ public struct Agent: Sendable {
         self.closesLog = closesLog
         self.settings = settings
         self.folder = folder
+        dataPresence = DataPresence(in: folder)
         self.executor = executor.serving(at: settings.address)
         self.logger = logger
         self.leaves = leaves
@@ -114,7 +116,7 @@ public struct Agent: Sendable {
                         return try await self.work(until: request, after: tokens)
                     } catch AgentError.needsNewStart(let reason) where request.cause == nil {
                         logger.notice("the agent starts again: \(reason)")
-                        try Self.begin(folder)
+                        try beginStart()
                         tokens += 1 << 32
                     }
                 }
@@ -130,9 +132,9 @@ public struct Agent: Sendable {
         }
     }
 
-    private static func begin(_ folder: NodeFolder) throws {
+    private func beginStart() throws {
         do throws(LocalProblem) {
-            try folder.begin()
+            try dataPresence.beginStart()
         } catch {
             throw AgentError.disk("the node's new start cannot be written", error)
         }

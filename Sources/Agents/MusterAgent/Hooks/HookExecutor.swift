@@ -90,6 +90,8 @@ package struct HookExecutor: Executor {
 
     // MARK: Looking
 
+    package var isOnlyWitnessOfData: Bool { true }
+
     /// As `Executor` has it.
     package func observe() async throws(ExecutorProblem) -> NodeObservation {
         let lines = Mutex<[String]>([])

@@ -7,8 +7,8 @@ internal import MusterRuntime
 /// observed. A late effect would go unnoticed, so the next process that uses the data directory
 /// ends them first.
 ///
-/// The node's server keeps running. That is whatever `startMember` has started, and whatever another
-/// hook has put into a session of its own, as one does that restarts the server with new members.
+/// The node's server keeps running. That is whatever a finished command or `startMember` has started, and
+/// whatever a hook has put into a session of its own: the process that copies one group may vote in another.
 enum HookLeftovers {
     /// How long they may take to end after SIGTERM.
     private static let grace: Duration = .seconds(2)
@@ -17,10 +17,14 @@ enum HookLeftovers {
 
     /// Ends the programs and waits for them.
     ///
-    /// - Parameter data: the data directory of the node, which this process has locked.
+    /// - Parameters:
+    ///   - data: the data directory of the node, which this process has locked.
+    ///   - isUnfinished: gets the id of a command.
     /// - Returns: how many processes were found, and how many are still running.
-    static func end(in data: String) async -> (found: Int, left: Int) {
-        let found = find(in: data)
+    static func end(in data: String, ofCommands isUnfinished: (String) -> Bool) async -> (
+        found: Int, left: Int
+    ) {
+        let found = find(in: data, isUnfinished)
         for id in found { kill(id, SIGTERM) }
         let start = ContinuousClock.now
         var left = found
@@ -28,15 +32,18 @@ enum HookLeftovers {
             if .now - start >= grace { for id in left { kill(id, SIGKILL) } }
             // Cancelled: the processes are checked again at once.
             try? await Task.sleep(for: .milliseconds(10))
-            left = find(in: data)
+            left = find(in: data, isUnfinished)
         }
         return (found.count, left.count)
     }
 
-    private static func find(in data: String) -> [pid_t] {
+    private static func find(in data: String, _ isUnfinished: (String) -> Bool) -> [pid_t] {
+        let name = "MUSTER_COMMAND="
         let started = ProcessTable.processes { variables in
             variables.contains("MUSTER_DATA=" + data)
-                && variables.contains { $0.hasPrefix("MUSTER_COMMAND=") }
+                && variables.contains {
+                    $0.hasPrefix(name) && isUnfinished(String($0.dropFirst(name.count)))
+                }
         }
         return started.filter { !isServer($0) }
     }
@@ -45,8 +52,8 @@ enum HookLeftovers {
         let variables = ProcessTable.variables(of: id)
         func isOf(_ action: String) -> Bool { variables.contains("MUSTER_ACTION=" + action) }
         if isOf("startMember") { return true }
-        // These hooks run before the server starts, or end it.
-        if ["prepareNode", "syncGroup", "stopMember"].contains(where: isOf) { return false }
+        // These hooks end the server, or delete its data.
+        if ["prepareNode", "stopMember"].contains(where: isOf) { return false }
         // A hook has a process group of its own in the session of its agent.
         return getsid(id) == getpgid(id)
     }

@@ -40,6 +40,10 @@ struct StatedObservation {
             plain.list[place].capabilities.learnersMax = 0
             plain.list[place].capabilities.startsAfterAdd = false
         }
+        // The copy of a group comes before its start, so one start for all groups would leave copies out.
+        for place in plain.list.indices where plain.list[place].capabilities.seed == .external {
+            plain.list[place].capabilities.sharesServer = false
+        }
     }
 
     /// The problem if the observed server belongs to another node. Such an observation must not be

@@ -167,6 +167,10 @@ package struct AgentLoop: Sendable {
             if stopAnswers.complete(machine, check) { heartbeatDue = now }
         case .diskReplaced(let reason):
             isObserving = false
+            // No message may make the manager believe that the earlier disk is still in use.
+            if heartbeatDue == nil, phase == .awaitingFirstObservation {
+                return halt(.needsNewStart(reason))
+            }
             // The command in progress may be what has cleared the disk.
             if !commands.hasCommandInProgress { restartGracefully(reason) }
         case .failed(let error): halt(error)
@@ -174,7 +178,10 @@ package struct AgentLoop: Sendable {
         case .finished(let id, let outcome):
             guard commands.isRunning(id) else { return }
             observationDue = now
-            commands.executorFinished(id, outcome, on: identity, &outbox, &effects)
+            commands.executorFinished(
+                id, outcome, on: identity,
+                isInMemberList: members.records.values.contains { $0.version != nil }, &outbox,
+                &effects)
         case .storeRenewed(let id, let identity): continueWithNewStore(identity, after: id)
         case .storeKept(let id, let reason):
             guard commands.isRunning(id) else { return }
@@ -262,6 +269,7 @@ package struct AgentLoop: Sendable {
             work.requiredMembers = viewNumbering.members(of: group, since: version)
         }
         if case .startMember = command.action { expectsNoData = false }
+        if case .syncGroup = command.action { expectsNoData = false }
         effects.append(.carryOut(work))
     }
 
@@ -415,7 +423,9 @@ package struct AgentLoop: Sendable {
         lastObservation = observation
         if phase == .awaitingFirstObservation {
             phase = .announcing
-            expectsNoData = observation.isBasedOnDiskFiles && observation.engine == nil
+            expectsNoData =
+                (observation.isBasedOnDiskFiles || observation.isStated)
+                && observation.engine == nil
             announcer.announce(identity, observation, &outbox)
             permitMemory.reportFirst(by: identity, &outbox)
         } else if isAnnouncementOverridden {

@@ -30,6 +30,16 @@ package struct AgentMemory: Hashable, Sendable {
 
     package init() {}
 
+    /// The commands whose programs may still be at work.
+    var unfinishedCommands: [CommandID] {
+        commands.filter { _, entry in
+            switch entry.outcome {
+            case nil, .unknown: true
+            case .succeeded, .failed: false
+            }
+        }.map(\.key)
+    }
+
     /// Applies another note.
     package mutating func fold(_ note: AgentNote) {
         switch note {

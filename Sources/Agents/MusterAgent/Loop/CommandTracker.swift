@@ -197,6 +197,7 @@ package struct CommandTracker: Sendable {
     /// until the cleared disk has a new store.
     mutating func executorFinished(
         _ id: CommandID, _ outcome: CommandOutcome, on identity: NodeIdentity,
+        isInMemberList: Bool = false,
         _ outbox: inout FactOutbox, _ effects: inout AgentEffectBuffer
     ) {
         guard let command = commands[id]?.command else { return }
@@ -206,7 +207,10 @@ package struct CommandTracker: Sendable {
             return
         }
         if case .syncGroup = command.action, let group = command.group {
-            outbox.add(outcome.factAboutCopy(of: group, on: identity), .other)
+            // In a list of members, the outcome itself ends the copy. It names the command, which may be cancelled.
+            if !isInMemberList {
+                outbox.add(outcome.factAboutCopy(of: group, on: identity), .other)
+            }
         }
         end(id, outcome, &effects)
     }

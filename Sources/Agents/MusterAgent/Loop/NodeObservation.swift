@@ -41,6 +41,8 @@ package struct NodeObservation: Hashable, Sendable {
     /// Whether `blank` was determined from the files on the disk. If those files disappear, the
     /// disk was emptied or replaced while the agent ran.
     package var isBasedOnDiskFiles = false
+    /// Whether `blank` and `engine` are the word of a hook or of the node's own service.
+    package var isStated = false
     /// Whether the disk has no data, although the identity stored on the disk says that there was
     /// data.
     package var hasLostData = false

@@ -1,6 +1,8 @@
 import MusterCommandLine
 import MusterCore
+import MusterLogChoice
 import MusterModel
+import MusterReading
 import MusterRuntime
 import MusterVerdicts
 import MusterViews
@@ -67,8 +69,7 @@ enum RequestCommands {
         options: [
             CommandOption(
                 "role", value: "ROLE", .word(Role.allCases.map(\.rawValue)),
-                "the intended role of the node",
-                default: Role.voter.rawValue),
+                "the intended role; default: voter, but a readonly node stays readonly"),
             CommandOption(
                 "group", "g", value: "GROUP", .listed(by: ["groups"]),
                 "a group to join; default: all", repeats: true),
@@ -80,10 +81,17 @@ enum RequestCommands {
         let groups = try call.texts("group").map { text throws(CommandError) in
             try call.name(text, "--group", as: GroupID.self)
         }
-        let role = Role(rawValue: call.text("role") ?? "") ?? .voter
+        let given = call.text("role").flatMap(Role.init)
         let wipe = try call.identifier("wipe")
         let selection: GroupSelection = groups.isEmpty ? .all : .list(Set(groups).sorted())
-        return try nodes(call).map { .add(node: $0, role: role, groups: selection, wipe: wipe) }
+        let names = try nodes(call)
+        let known =
+            given != nil
+            ? nil : try await call.withLog(for: .read) { try await Query(call, $0).cluster() }
+        return names.map { node in
+            let role = given ?? (known?.nodes[node]?.role == .readonly ? .readonly : .voter)
+            return .add(node: node, role: role, groups: selection, wipe: wipe)
+        }
     }
 
     private static let remove = command(
@@ -349,7 +357,7 @@ enum RequestCommands {
     static func command(
         _ name: String, _ summary: String, discussion: String = "", examples: [Command.Example],
         arguments: [CommandArgument] = [CommonOptions.nodes], options: [CommandOption] = [],
-        actions: @escaping @Sendable (Invocation) throws -> [Request.Action]
+        actions: @escaping @Sendable (Invocation) async throws -> [Request.Action]
     ) -> Command {
         let common = RequestOptions.all.filter { each in !options.contains { $0.name == each.name }
         }
@@ -359,7 +367,7 @@ enum RequestCommands {
             exitCodes: [
                 .notFound, .conflict, .notPermitted, .timedOut, .interrupted, .terminated,
             ], result: .page(RequestOutcome.self, name: "request")
-        ) { call in try await RequestBatch.run(call, try actions(call)) }
+        ) { call in try await RequestBatch.run(call, try await actions(call)) }
     }
 
     /// The nodes on the command line, each once.

@@ -189,7 +189,6 @@ extension HookCheck {
             Change(action: .removeMember, effect: "\(one) without \(other)") {
                 $0.roles[other] == nil && $0.roles[one] != nil
             }, isInterrupted)
-        isSecondIn = false
     }
 
     /// A command about a node that never was a member must not affect any other.

@@ -5,6 +5,8 @@ internal import MusterRuntime
 // Commands for a node's own server and disk.
 
 extension HookCheck {
+    private static let groupsMax = 4
+
     /// Starts a new group, or uses the one that the first node leads already.
     mutating func beginGroup() async throws(Halt) {
         if !isRunning {
@@ -39,7 +41,13 @@ extension HookCheck {
         for node in cofounders { _ = try await observe(node) }
         let (node, report) = try await leaderOfFounders()
         let (_, result) = try await observe(node)
+        groups = [report.group]
         if case .success(let seen) = result {
+            // The check cannot reach the leader of a group that another node of a running cluster leads.
+            let others = seen.groups.filter {
+                $0.group != report.group && (!isRunning || $0.state == .leader)
+            }
+            groups += others.prefix(Self.groupsMax - 1).map(\.group)
             able = seen.list.first { $0.group == report.group }?.capabilities ?? able
         }
         if able.startsAfterAdd && able.learnersMax == 0 && (report.view?.members.count ?? 0) < 3 {
@@ -58,7 +66,7 @@ extension HookCheck {
             let (node, report) = try await leader()
             if cofounders.isEmpty || report.view?.members.count != 1 { return (node, report) }
             // The next report may be about another group, so the two must not be compared.
-            self.report = nil
+            (group, reports) = (nil, [:])
             await bench.pause()
         } while .now - start < bench.patience
         note(
@@ -85,6 +93,36 @@ extension HookCheck {
     // MARK: In
 
     mutating func join(_ isInterrupted: Bool) async throws(Halt) {
+        for each in groups {
+            group = each
+            try await joinGroup(isInterrupted)
+        }
+        group = groups.first
+    }
+
+    /// A new agent ends the programs of unfinished commands, and observes before it knows any member.
+    mutating func restartAgent() async throws(Halt) {
+        tell("observe, after a restart of the agent")
+        _ = await HookLeftovers.end(in: second.data) { _ in true }
+        // An error was noted at the first observation.
+        if let trial = try? await bench.observe(second, among: []), trial.verdict != .succeeded {
+            note(
+                .broken, "observe",
+                "without MUSTER_MEMBERS, as after a start of the agent: it \(trial.sentence)", trial
+            )
+        }
+        let (seen, lack, trial) = try await wait(second) { [groups] seen in
+            let running = seen.groups.filter { $0.state != .stopped }.map(\.group)
+            return groups.first { !running.contains($0) }.map { "the server of \($0) does not run" }
+        }
+        if seen != nil { return }
+        note(
+            .broken, "startMember",
+            "after the join of all groups and a restart of the agent, \(lack)", trial)
+        throw Halt(reason: "the second node does not stay in its groups")
+    }
+
+    private mutating func joinGroup(_ isInterrupted: Bool) async throws(Halt) {
         if able.startsAfterAdd {
             try await addSecond(isInterrupted)
             try await startSecond(isInterrupted)
@@ -98,7 +136,7 @@ extension HookCheck {
     }
 
     private mutating func copyData(_ isInterrupted: Bool) async throws(Halt) {
-        let action = Command.Action.syncGroup(source: first.name, scope: .full)
+        let action = Command.Action.syncGroup(source: try await leader().node.name, scope: .full)
         if isInterrupted {
             _ = try await run(action, of: second, on: second, "killed halfway", isKilled: true)
         }
@@ -118,6 +156,7 @@ extension HookCheck {
     }
 
     private mutating func startSecond(_ isInterrupted: Bool) async throws(Halt) {
+        if able.sharesServer, self.group != groups.first { return }
         let (node, report) = try await leader()
         let action = Command.Action.startMember(
             index: nil, minTerm: report.term, votedFor: node.name)
@@ -127,10 +166,10 @@ extension HookCheck {
         guard let trial = try await succeed(action, of: second, on: second) else {
             throw Halt(reason: "without startMember, the second node cannot join")
         }
-        let group = report.group
+        let (group, isShared) = (report.group, able.sharesServer)
         let (seen, lack, last) = try await wait(second) { seen in
             guard let report = seen.groups.first(where: { $0.group == group }) else {
-                return "observe does not report the group"
+                return isShared && !seen.blank ? nil : "observe does not report the group"
             }
             return report.state == .stopped ? "observe reports that the server is stopped" : nil
         }
@@ -225,7 +264,11 @@ extension HookCheck {
     }
 
     mutating func leave(_ isInterrupted: Bool) async throws(Halt) {
-        try await removeSecond(isInterrupted)
+        for each in groups.reversed() {
+            group = each
+            try await removeSecond(isInterrupted)
+        }
+        isSecondIn = false
         for action in [Command.Action.stopMember, .prepareNode] {
             if isInterrupted {
                 _ = try await run(action, of: second, on: second, "killed halfway", isKilled: true)

@@ -110,11 +110,11 @@ extension HookCheck {
                 switch result {
                 case .failure(let error): last = ("it \(error)", trial)
                 case .success(let seen):
-                    let report = seen.groups.first { $0.group == self.report?.group ?? $0.group }
+                    let report = seen.groups.first { $0.group == group ?? $0.group }
                     let lack = lack(of: report, on: node, seen)
                     if let report, lack == nil {
                         compare(report, trial)
-                        self.report = report
+                        (group, reports[report.group]) = (report.group, report)
                         return (node, report)
                     }
                     // A follower says less than a leader.

@@ -2,8 +2,8 @@ internal import MusterModel
 
 /// Checks whether the hooks of a folder keep their promises.
 ///
-/// The check plays the part of a manager and of two agents. A first node starts a new group. A
-/// second one joins it, leads it, and leaves it. Each command is run again after it has succeeded.
+/// The check plays the part of a manager and of two agents. A first node starts new groups. A
+/// second one joins them, leads the first of them, and leaves them. Each command is run again after it has succeeded.
 /// Then the second node joins and leaves once more, and each command is killed halfway first. After
 /// each run, the program `observe` shows the effect. At the end, servers are stopped to see whether
 /// `observe` notices it.
@@ -23,8 +23,13 @@ package struct HookCheck: Sendable {
     var second: CheckedNode
     /// Whether the server of the first node runs already.
     let isRunning: Bool
-    /// The leader's last report; nil before there is a group.
-    var report: GroupReport?
+    /// The groups that the second node joins; empty before there is one.
+    var groups: [GroupID] = []
+    /// The group that the next commands are about; nil before there is one.
+    var group: GroupID?
+    /// The last report of each group's leader.
+    var reports: [GroupID: GroupReport] = [:]
+    var report: GroupReport? { group.flatMap { reports[$0] } }
     var able = Capabilities()
     var isSecondIn = false
     /// How long each hook took when nothing disturbed it.
@@ -73,6 +78,7 @@ package struct HookCheck: Sendable {
             for isInterrupted in [false, true] {
                 try await join(isInterrupted)
                 if !isInterrupted {
+                    try await restartAgent()
                     try await changeRoles()
                     try await askAboutHarmlessStops()
                     try await refuseMember()
@@ -146,10 +152,12 @@ package struct HookCheck: Sendable {
         tell(how.isEmpty ? name : "\(name), \(how)")
         if !used.contains(name) { used.append(name) }
         if Task.isCancelled { throw Halt(reason: "the check was stopped") }
+        let isForWholeNode = action == .stopMember || action == .prepareNode
         let result: HookTrial?
         do throws(LocalProblem) {
             result = try await bench.run(
-                action, as: hook, in: hook == nil ? report : nil, of: subject, on: node,
+                action, as: hook, in: hook == nil && !isForWholeNode ? report : nil, of: subject,
+                on: node,
                 members: members, killedAfter: isKilled ? (times[name] ?? .zero) / 2 : nil)
         } catch {
             note(.broken, name, error.description)
