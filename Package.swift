@@ -77,7 +77,8 @@ let agents = [
 ]
 
 let interfaces = [
-    module("Interfaces/MusterClient", rules, ["MusterLogChoice", "MusterAgent"]),
+    module(
+        "Interfaces/MusterClient", results, ["MusterLogChoice", "MusterAgent", "MusterReading"]),
     module("Interfaces/MusterCommandLine", ["MusterRuntime", "CYAML"]),
     module("Interfaces/MusterViews", rules, ["MusterFindings", "MusterCommandLine"]),
     module("Interfaces/MusterReading", results, services),
@@ -137,6 +138,7 @@ let support = [
 
 let examples = [
     program("ClientService", in: "examples/client", ["MusterClient"]),
+    program("FileService", in: "examples/swift-service", ["MusterClient"]),
     program("EmbeddedManager", in: "examples/embedded", ["MusterManager"]),
     program("EmbeddedAgent", in: "examples/embedded-agent", ["MusterAgent", "MusterClient"]),
 ]

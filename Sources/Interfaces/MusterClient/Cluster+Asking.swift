@@ -27,10 +27,13 @@ extension Cluster {
     public func ask(
         _ request: Request, waitingUpTo limit: Duration = .seconds(30)
     ) async throws -> Answer {
-        let asked = try request.core()
-        return try await ClientError.translating {
+        try await ask(request.core(), waitingUpTo: limit)
+    }
+
+    func ask(_ asked: MusterModel.Request, waitingUpTo limit: Duration) async throws -> Answer {
+        try await ClientError.translating {
             let follower = try await ClusterFollower(id, log, readers)
-            var answer = Answer(id: request.id)
+            var answer = Answer(id: asked.id.text)
             if !remembered(asked.id, follower, &answer) {
                 try await append(.request(asked), id: asked.id.text, correlation: asked.id.text)
             }

@@ -11,7 +11,7 @@ extension Cluster {
     /// ends in another way is missed after the cluster's lease. If a newer process of the node
     /// starts, the lease is lost and `body` is cancelled.
     ///
-    /// A node has either a lease of its service or an agent, which also carries out commands.
+    /// A lease carries out no commands. A `LocalNode` or an agent does, and takes the place of the lease.
     ///
     /// - Parameter groups: the current state of the node's groups. Others can be reported later.
     /// - Returns: the result of `body`.
@@ -21,49 +21,15 @@ extension Cluster {
         of node: Node, groups: [GroupReport] = [],
         _ body: @escaping @Sendable (Lease) async throws -> Result
     ) async throws -> Result {
-        let id: NodeID = try ClientError.name(node.name, "node")
-        for interval in [node.heartbeatInterval, node.reportInterval]
-        where interval < .milliseconds(50) {
-            throw ClientError.invalid("an interval of \(interval) is too short: at least 50 ms")
-        }
-        let executor = try LeaseExecutor(groups)
-        let folder = try await begin(node, id)
+        let first = try NodeObservation(groups, Capabilities())
+        let folder = try await node.openFolder(for: id)
         // The next lease must not wait until the tasks of this one are released.
-        defer { folder.folder.release() }
-        executor.begin(holdsData: !folder.isBlank)
+        defer { folder.release() }
+        let executor = try await LeaseExecutor(first, in: folder)
         let agent = Agent(
-            log: log, settings: settings(node), folder: folder.folder, executor: executor,
-            logger: logger,
-            leaves: node.leavesAtEnd, mailbox: executor.mailbox)
-        return try await Self.run(agent, Lease(folder.folder.mark.identity, executor), body)
-    }
-
-    /// Opens the data directory on its own thread, because it waits for the disk.
-    private func begin(
-        _ node: Node, _ id: NodeID
-    ) async throws -> (folder: NodeFolder, isBlank: Bool) {
-        do {
-            return try await BlockingThread.run { [cluster = self.id] in
-                let folder = try NodeFolder(node.data, cluster: cluster, node: id)
-                return (folder, try folder.holdsNoData())
-            }
-        } catch {
-            throw ClientError.folder("\(error)")
-        }
-    }
-
-    private func settings(_ node: Node) -> AgentSettings {
-        var settings = AgentSettings(cluster: id)
-        settings.role = node.role.core
-        settings.address = node.address
-        settings.zone = node.zone
-        settings.heartbeatInterval = node.heartbeatInterval
-        settings.observationInterval = node.reportInterval
-        // Messages must reach the log, even if it is slow.
-        settings.stopLimit = .seconds(30)
-        // The service already works, and must not do so beside a newer process.
-        settings.waitsForLaterStart = false
-        return settings
+            log: log, settings: node.settings(for: id), folder: folder, executor: executor,
+            logger: logger, leaves: node.leavesAtEnd, mailbox: executor.mailbox)
+        return try await Self.run(agent, Lease(folder.mark.identity, executor), body)
     }
 
     /// Runs the agent and the body. At the end the agent announces the stop.
@@ -73,11 +39,7 @@ extension Cluster {
     ) async throws -> Result {
         try await withThrowingTaskGroup(of: Result?.self) { tasks in
             tasks.addTask {
-                do {
-                    try await agent.run()
-                } catch let error as AgentError {
-                    throw ClientError.leaseLost("\(error)")
-                }
+                try await agent.runForClient()
                 return nil
             }
             tasks.addTask { try await body(lease) }
@@ -88,6 +50,16 @@ extension Cluster {
             }
             guard let result else { throw CancellationError() }
             return result
+        }
+    }
+}
+
+extension Agent {
+    func runForClient() async throws {
+        do {
+            try await ClientError.translating { try await run() }
+        } catch let error as AgentError {
+            throw ClientError.leaseLost("\(error)")
         }
     }
 }

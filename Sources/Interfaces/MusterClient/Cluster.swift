@@ -80,7 +80,7 @@ public struct Cluster: Sendable {
     ///
     /// Several changes may be combined. The sequence ends only with its task. It waits while the
     /// log does not answer.
-    public func memberships() -> Memberships { Memberships(self) }
+    public func memberships() -> Memberships { Memberships { try await follow() } }
 
     /// Reports as an observer that a node answers. This counts as a sign of life only.
     ///

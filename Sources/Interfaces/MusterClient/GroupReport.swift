@@ -41,6 +41,8 @@ public struct GroupReport: Hashable, Sendable {
         public var committed: UInt64
         /// The committed configuration.
         public var members: [Peer]
+        /// The oldest entry in the leader's log; nil if unknown. With it, a copy that has become too old is made again.
+        public var firstIndex: UInt64?
 
         /// A view with all members of the configuration.
         public init(
@@ -137,7 +139,8 @@ extension GroupReport.View {
             confirmed: isConfirmed, changePermitted: isChangePermitted, pending: isPending,
             version: ConfigurationVersion(
                 term: Term(configurationTerm), index: LogIndex(configurationIndex)),
-            commit: LogIndex(committed), firstIndex: nil, members: views)
+            commit: LogIndex(committed), firstIndex: firstIndex.map { LogIndex($0) }, members: views
+        )
     }
 }
 

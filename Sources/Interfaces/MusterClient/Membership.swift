@@ -7,7 +7,7 @@ internal import MusterWire
 /// The membership of a cluster.
 ///
 /// The credential of a node or an observer shows only the nodes that have announced themselves, and their
-/// groups. `version` is 0 then, and `isFrozen` is false.
+/// groups. So does a `LocalNode`. `isFrozen` is false then, and the `version` of a Raft cluster is 0.
 public struct Membership: Hashable, Sendable {
     /// The cluster's name.
     public let cluster: String
@@ -40,6 +40,11 @@ public struct Membership: Hashable, Sendable {
         public let removalDueMilliseconds: Int64?
         /// Why it may not take part, as a sentence.
         public let refusal: String?
+        /// Whether it is a member with the data, and keeps up with its Raft groups if it has any. Nil if that
+        /// is not known. For a Raft cluster, ask a `LocalNode`.
+        public let isSynced: Bool?
+        /// Orders the members of a list; nil if the node is no member.
+        let rank: UInt64?
     }
 
     /// A Raft group, according to the last view of its leader.
@@ -72,6 +77,11 @@ public struct Membership: Hashable, Sendable {
         case down
     }
 
+    /// The nodes that are members now, also those that are down or about to leave. Without Raft, the oldest comes first.
+    public var members: [Node] {
+        nodes.filter { $0.rank != nil }.sorted { $0.rank ?? 0 < $1.rank ?? 0 }
+    }
+
     /// Nil for an unknown node.
     public func node(_ name: String) -> Node? {
         nodes.first { $0.name.utf8.elementsEqual(name.utf8) }
@@ -96,7 +106,8 @@ public struct Membership: Hashable, Sendable {
 
     /// - Parameter members: the members view, by name.
     init(_ members: [MemberRecord], _ id: ClusterID) {
-        (cluster, version, isFrozen) = (id.text, 0, false)
+        (cluster, isFrozen) = (id.text, false)
+        version = members.compactMap(\.version?.value).max() ?? 0
         sequence = members.map(\.sequence.value).max() ?? 0
         nodes = members.map(Node.init)
         let all = members.flatMap { member in member.groups.map { (node: member.node, entry: $0) } }
@@ -110,6 +121,14 @@ public struct Membership: Hashable, Sendable {
                 voters: places.filter { $0.entry.role == .voter }.map(\.node.text),
                 learners: places.filter { $0.entry.role == .learner }.map(\.node.text))
         }
+    }
+
+    init(alone node: MusterClient.Node, in id: ClusterID) {
+        var record = MemberRecord.zero
+        (record.node, record.role) = (NodeID(unchecked: node.name), node.role.core)
+        (record.address, record.zone) = (node.address, node.zone)
+        (record.membership, record.liveness, record.isSynced) = (.member, .up, true)
+        self.init([record], id)
     }
 
     /// Whether both are equal except for their decision.
@@ -129,6 +148,9 @@ extension Membership.Node {
         zone = record.zone
         removalDueMilliseconds = record.removalDue?.milliseconds
         refusal = record.refusal?.sentence
+        isSynced = record.isSynced
+        let isInGroup = record.membership == .member || record.groups.contains { $0.role != nil }
+        rank = record.memberSince?.value ?? (isInGroup ? 0 : nil)
     }
 }
 

@@ -7,57 +7,61 @@ internal import MusterLog
 public struct Memberships: AsyncSequence, Sendable {
     /// The type of the elements.
     public typealias Element = Membership
-    private let cluster: Cluster
+    typealias Source = @Sendable () async throws -> any MembershipFollower
+    private let follow: Source
 
-    init(_ cluster: Cluster) { self.cluster = cluster }
+    init(_ follow: @escaping Source) { self.follow = follow }
 
     /// Creates an iterator with its own position in the log.
-    public func makeAsyncIterator() -> Iterator { Iterator(cluster) }
+    public func makeAsyncIterator() -> Iterator { Iterator(follow) }
 
     /// Follows the journal.
     public struct Iterator: AsyncIteratorProtocol {
-        private let cluster: Cluster
+        private let follow: Source
         private var follower: (any MembershipFollower)?
         private var shown: Membership?
 
-        init(_ cluster: Cluster) { self.cluster = cluster }
+        init(_ follow: @escaping Source) { self.follow = follow }
 
         /// Waits for the next membership. The first one is the current one.
         ///
         /// - Returns: nil if the task was cancelled.
         /// - Throws: `ClientError`, which ends the sequence.
         public mutating func next() async throws -> Membership? {
+            while let membership = try await nextReading()?.membership {
+                if shown?.isLike(membership) == true { continue }
+                shown = membership
+                return membership
+            }
+            return nil
+        }
+
+        /// The follower after it has read on, perhaps without news; nil if the task was cancelled.
+        mutating func nextReading() async throws -> (any MembershipFollower)? {
             do {
-                return try await ClientError.translating { try await find() }
+                return try await ClientError.translating { try await readOn() }
             } catch is CancellationError {
                 follower = nil
                 return nil
             }
         }
 
-        private mutating func find() async throws -> Membership {
-            while true {
-                let follower = try await begin()
-                let membership = follower.membership
-                if shown.map({ !$0.isLike(membership) }) ?? true {
-                    shown = membership
-                    return membership
-                }
-                do {
-                    try await follower.readOn()
-                } catch LogError.replaced {
-                    self.follower = nil
-                }
+        private mutating func readOn() async throws -> any MembershipFollower {
+            guard let follower else { return try await begin() }
+            do {
+                try await follower.readOn()
+                return follower
+            } catch LogError.replaced, LogError.offsetOutOfRange {
+                return try await begin()
             }
         }
 
         /// Waits until the log answers for the first time.
         private mutating func begin() async throws -> any MembershipFollower {
-            if let follower { return follower }
             var pause = Duration.milliseconds(100)
             while true {
                 do {
-                    let begun = try await cluster.follow()
+                    let begun = try await follow()
                     follower = begun
                     return begun
                 } catch let error as LogError where error.isTransient {

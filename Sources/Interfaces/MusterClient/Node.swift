@@ -1,4 +1,8 @@
-/// The settings of a node with a lease.
+internal import MusterAgent
+internal import MusterModel
+internal import MusterRuntime
+
+/// The settings of a `LocalNode`, or of a node with a lease.
 public struct Node: Hashable, Sendable {
     /// The node's name.
     public var name: String
@@ -31,5 +35,34 @@ public struct Node: Hashable, Sendable {
         self.role = role
         self.address = address
         self.zone = zone
+    }
+}
+
+extension Node {
+    /// Checks the settings, and opens the data directory on its own thread, because that waits for the disk.
+    func openFolder(for cluster: ClusterID) async throws -> NodeFolder {
+        let id: NodeID = try ClientError.name(name, "node")
+        for interval in [heartbeatInterval, reportInterval] where interval < .milliseconds(50) {
+            throw ClientError.invalid("an interval of \(interval) is too short: at least 50 ms")
+        }
+        do {
+            return try await BlockingThread.run { try NodeFolder(data, cluster: cluster, node: id) }
+        } catch {
+            throw ClientError.folder("\(error)")
+        }
+    }
+
+    func settings(for cluster: ClusterID) -> AgentSettings {
+        var settings = AgentSettings(cluster: cluster)
+        settings.role = role.core
+        settings.address = address
+        settings.zone = zone
+        settings.heartbeatInterval = heartbeatInterval
+        settings.observationInterval = reportInterval
+        // Messages must reach the log, even if it is slow.
+        settings.stopLimit = .seconds(30)
+        // The service already works, and must not do so beside a newer process.
+        settings.waitsForLaterStart = false
+        return settings
     }
 }

@@ -38,3 +38,14 @@ public struct Request: Hashable, Sendable {
         return request
     }
 }
+
+extension MusterModel.Request {
+    /// A request with a random id, for an action that is no `Wish`.
+    init(_ action: Action, because reason: String, as principal: String) throws(ClientError) {
+        self.init(
+            id: try ClientError.name(Cluster.random(), "request"),
+            principal: try ClientError.name(principal, "principal"), reason: reason,
+            validFor: Self.validityDefault, onlyAt: nil, overrides: [], action: action)
+        sender = .here()
+    }
+}

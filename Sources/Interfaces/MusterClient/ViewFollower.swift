@@ -31,6 +31,8 @@ final class ViewFollower: MembershipFollower {
 
     var membership: Membership { Membership(members.values.sorted { $0.node < $1.node }, id) }
 
+    func record(of node: NodeID) -> MemberRecord? { members[MemberRecord.key(id, node)] }
+
     func readOn() async throws {
         do {
             try await read()
@@ -49,13 +51,17 @@ final class ViewFollower: MembershipFollower {
 
     private func take(_ record: LogRecord) throws(ClientError) {
         let key = record.key ?? []
+        // Other clusters share the partition.
+        guard MemberRecord.node(ofKey: key, in: id) != nil else { return }
         guard record.value != nil else {
             members[key] = nil
             return
         }
         do {
             let new = try MemberRecord(headers: record.headers, value: record.value, reader: events)
-            if new.sequence >= members[key]?.sequence ?? new.sequence { members[key] = new }
+            // The time comes first, because a restored log uses sequence numbers again.
+            let known = members[key] ?? new
+            if (new.at, new.sequence) >= (known.at, known.sequence) { members[key] = new }
         } catch {
             throw .unusable("the members of \(id) cannot be read by this version: \(error)")
         }

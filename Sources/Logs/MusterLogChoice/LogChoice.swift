@@ -48,11 +48,10 @@ package enum LogChoice {
             options.isReadOnly = access == .read
             return try await SQLiteLog.open(path: try path(String(rest), of: url), options: options)
         case "memory":
-            guard rest.isEmpty else {
+            guard let log = MemoryLogs.open(url) else {
                 throw .badURL(url, reason: "nothing may follow \"memory:\"; \(advice)")
             }
-            return MemoryLog(
-                MemoryStore { Timestamp(milliseconds: SystemClock.wallMilliseconds()) })
+            return log
         case "kafka":
             let log = try await KafkaLog.open(url, as: kafka, mustExist: access != .write)
             if access == .publish { log.prepareForAppends() }

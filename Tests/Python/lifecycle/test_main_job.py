@@ -82,6 +82,35 @@ def test_the_example_service_copies_joins_follows_and_leaves(kafka):
         until_printed("n2", "version 3: n2")
 
 
+def check_swift_service(program, kafka):
+    """Lets two nodes of examples/swift-service found, copy, join and leave."""
+    with Orders(kafka=kafka) as orders:
+        def start(node: str) -> subprocess.Popen[bytes]:
+            with open(orders.folder / f"{node}.txt", "wb") as output:
+                orders.processes.append(subprocess.Popen([program, orders.environment["MUSTER_LOG"], "orders", node, orders.folder / node],
+                                                         stdin=subprocess.PIPE, stdout=output, stderr=output))
+            return orders.processes[-1]
+
+        def until_printed(node: str, line: str) -> None:
+            wait_for(f"{node} prints {line}", lambda: line in (orders.folder / f"{node}.txt").read_text().splitlines())
+
+        (orders.folder / "n1").mkdir()
+        (orders.folder / "n1/data").write_text("hello")
+        founder = start("n1")
+        until_printed("n1", "members: n1")
+        with start("n2").stdin:
+            until_printed("n1", "members: n1 n2")
+            assert (orders.folder / "n2/data").read_text() == "hello"
+            founder.stdin.close()
+            assert founder.wait(PATIENCE) == 0
+            until_printed("n2", "members: n2")
+
+
+@on_kafka
+def test_the_swift_service_founds_copies_joins_and_leaves(muster, kafka):
+    check_swift_service(muster.parent / "FileService", kafka)
+
+
 def test_the_commands_of_the_guide_print_what_is_shown(muster, tmp_path):
     with Terminal([], os.environ | {"PATH": f"{muster.parent}:{os.environ['PATH']}"}) as terminal:
         terminal.type(f"cd {tmp_path}")

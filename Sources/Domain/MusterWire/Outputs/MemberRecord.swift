@@ -42,7 +42,7 @@ package struct MemberRecord: Hashable, Sendable {
     package var isStopping = false
     /// The permits to stop it, the oldest first.
     package var permits: [KnownPermit] = []
-    /// The version of the `MemberList`; nil in a Raft cluster, like the next two.
+    /// The version of the `MemberList`; nil in a Raft cluster, like the next field.
     package var version: MembershipVersion?
     /// The version that has added the node; nil if it is no member.
     package var memberSince: MembershipVersion?
@@ -193,7 +193,8 @@ extension MemberRecord: WireObject {
         )
         try field(
             "synced", &isSynced, since: 22,
-            "With membership from events: whether the node is a member with the data.")
+            "Whether the node is a member with the data. In a Raft cluster, it also has to be up and keep up with all its groups; absent while a new manager cannot tell. This can change without a new seq, and the later record counts then."
+        )
     }
 }
 

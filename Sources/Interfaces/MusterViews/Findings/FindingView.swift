@@ -53,6 +53,9 @@ package struct FindingView: ResultObject {
         return lines + remedies.map { "to do:  \($0.instruction)" }
     }
 
+    /// What to do, the best first.
+    package var instructions: [String] { remedies.map(\.instruction) }
+
     private var detail: String? {
         let parts = [
             finding.cause.wording.detail,

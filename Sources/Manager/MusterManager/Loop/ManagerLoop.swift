@@ -258,6 +258,7 @@ package struct ManagerLoop {
             let time = clock.time(now)
         else { return }
         let caughtUp = pipelines.indices.filter { isCaughtUp($0) }
+        if settings.publishesSyncState { publishSyncState(of: caughtUp, at: time) }
         var census = BlindnessDetector.Census()
         for index in caughtUp {
             // The confirmed state is enough: decisions in flight hardly change the counts.
@@ -275,6 +276,14 @@ package struct ManagerLoop {
             pipelines[index].schedule.requestFullEvaluation()
             agenda.add(index)
         }
+    }
+
+    private mutating func publishSyncState(of clusters: [Int], at time: Timestamp) {
+        for index in clusters {
+            publisher.noteSyncState(
+                of: index, reader.clusters[index].state, evidence(of: index), at: time, now: now)
+        }
+        publisher.publishChangedViews(publisherContext, &effects)
     }
 
     private mutating func addDueClustersToAgenda() {

@@ -20,6 +20,8 @@ package struct ManagerSettings: Sendable {
     package var processPauseMin: Duration = .seconds(2)
     /// Whether the driver regularly gives `LoopInput.heartbeatEnds`, and answers `askInputEnds`.
     package var driverReportsPartitionEnds = false
+    /// Whether the views of Raft clusters say which nodes are in sync. See `SyncWatch`.
+    package var publishesSyncState = false
     /// Whether removal delays of less than a minute are accepted, for tests and demonstrations.
     package var allowsShortRemovalDelay = false
 

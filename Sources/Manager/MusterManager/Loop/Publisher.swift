@@ -22,6 +22,8 @@ package struct Publisher {
     /// The number of appends so far, including retries.
     package private(set) var appendCount: UInt64 = 0
     private var changedViews = ChangedViews()
+    /// By the index of the cluster.
+    private var syncWatches: [Int: SyncWatch] = [:]
     /// By the token of the append.
     private var inFlight: [UInt64: Publication] = [:]
     /// Failed publications. Failed views wait in `changedViews` instead.
@@ -116,6 +118,13 @@ package struct Publisher {
             if view.groups.count(where: { $0.role != nil }) >= RepeatedReport.groupsMin {
                 view.listener = context.owned[context.clusters.span[index].partition]?.listener
             }
+            if view.version == nil, let watch = syncWatches[index] {
+                let isPresent =
+                    view.liveness == .up && !view.isStopping && view.membership != .joining
+                view.isSynced =
+                    isPresent && view.groups.contains { $0.role != nil }
+                    ? watch.isInSync(node, on: view.store) : false
+            }
             changedViews.published(index, node, groups: view.groups.count, at: context.now)
             record = NewRecord(
                 view.outgoing(correlation: correlation), context.clusters.span[index].partition)
@@ -168,6 +177,17 @@ package struct Publisher {
         }
     }
 
+    /// Notes the views of the nodes that have fallen behind or caught up.
+    mutating func noteSyncState(
+        of index: Int, _ state: ClusterState, _ evidence: Evidence, at time: Timestamp,
+        now: Duration
+    ) {
+        guard !state.groups.isEmpty, now >= syncWatches[index]?.nextLook ?? now else { return }
+        let changed = syncWatches[index, default: SyncWatch()].note(
+            state.nodesInSync(evidence, at: time), in: state, lease: state.lease, now: now)
+        for node in changed { changedViews.note(index, node, "") }
+    }
+
     /// The removed view may be the only one with the newest version of a list, so another one gets that.
     private mutating func forget(_ node: NodeID, of index: Int, _ context: Context) {
         changedViews.forget(index, node)
@@ -197,6 +217,7 @@ package struct Publisher {
     ) {
         let state = context.clusters.span[index].state
         let partition = context.clusters.span[index].partition
+        syncWatches[index] = nil
         for (id, command) in state.commandsToRepublish
         where !DeliberateBug.outstandingCommandsForgotten.isOn {
             let owner = state.seats[command.node, command.group]?.owner ?? .change(command.node)

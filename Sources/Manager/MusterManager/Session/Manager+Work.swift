@@ -79,6 +79,7 @@ extension Manager {
         var settings = ManagerSettings(identity: identity)
         settings.allowsShortRemovalDelay = options.allowsShortRemovalDelay
         settings.driverReportsPartitionEnds = true
+        settings.publishesSyncState = true
         settings.checkpointInterval = options.checkpointInterval
         let loop = ManagerLoop(
             settings: settings, reader: projection.reader, checkpoints: projection.checkpoints,
@@ -118,6 +119,7 @@ extension Manager {
             shutdownRequested.open()
         }
         if request.cause == nil { options.onReady() }
+        readiness.update { $0 = .success(()) }
         return try await session.work(loop, as: "\(identity.id)")
     }
 }

@@ -59,7 +59,7 @@ package final class ObservedGroup: RuleComponent {
     package private(set) lazy var latestLeaderReport = reports.view
     /// The members of the newest view. Before the first view, they are those of the recorded
     /// configuration.
-    private(set) lazy var members: [MemberView] =
+    package private(set) lazy var members: [MemberView] =
         latestLeaderReport?.view.members
         ?? (recordedState.configuration?.members ?? []).map {
             MemberView(member: $0, match: nil, contactAge: nil)

@@ -1,0 +1,59 @@
+import Foundation
+import MusterClient
+import MusterManager
+import Synchronization
+import Testing
+
+/// A manager on `memory:` and nodes in this process. It uses only the public API, as a service's own tests would.
+final class MemoryCluster: Sendable {
+    let cluster: Cluster
+    let folder = FileManager.default.temporaryDirectory.appending(path: "muster-client-\(UUID())")
+    private let log: String
+    private let running = Mutex<[String: Task<Void, any Error>]>([:])
+
+    private init(log: String) async throws {
+        self.log = log
+        cluster = try await Cluster("orders", log: log)
+    }
+
+    static func with(_ policy: PolicyChange, _ body: (MemoryCluster) async throws -> Void)
+        async throws
+    {
+        let lines = Mutex<[String]>([])
+        var options = Manager.Options()
+        options.logSink = { line in lines.withLock { $0.append(line) } }
+        let manager = try await Manager(log: "memory:", options: options)
+        let managing = Task { try await manager.run() }
+        defer { managing.cancel() }
+        try await manager.waitUntilReady()
+        #expect(lines.withLock { !$0.isEmpty })
+        let world = try await MemoryCluster(log: manager.logURL)
+        // No folder exists if no node has started.
+        defer { try? FileManager.default.removeItem(at: world.folder) }
+        defer { for task in world.running.withLock({ $0 }).values { task.cancel() } }
+        try #require(
+            await world.cluster.configure(policy, because: "test", as: "test").outcome == .completed
+        )
+        try await body(world)
+        for name in world.running.withLock({ $0 }).keys { try await world.stop(name) }
+    }
+
+    func node(_ name: String) -> Node {
+        var node = Node(name, data: folder.appending(path: name).path(), address: "\(name):4000")
+        (node.heartbeatInterval, node.reportInterval) = (.milliseconds(200), .milliseconds(100))
+        return node
+    }
+
+    @discardableResult
+    func start(_ name: String, _ service: some ClusterService) async throws -> LocalNode {
+        let local = try await LocalNode(node(name), in: "orders", log: log) { _ in }
+        running.withLock { $0[name] = Task { try await local.run(service) } }
+        return local
+    }
+
+    func stop(_ name: String) async throws {
+        let task = running.withLock { $0.removeValue(forKey: name) }
+        task?.cancel()
+        try await task?.value
+    }
+}
