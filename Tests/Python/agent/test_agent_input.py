@@ -442,7 +442,7 @@ class OutsideTests(unittest.TestCase):
         build = MUSTER.parent
         maps = [*build.glob("*.build/module.modulemap"), *(ROOT / "Sources/Support/SystemLibraries").glob("*/module.modulemap")]
         clang = ["-I", ROOT / "Sources/Support/CSimdJSON/include", *(f"-fmodule-map-file={path}" for path in maps)]
-        for example in ("client", "embedded", "embedded-agent"):
+        for example in ("client", "embedded", "embedded-agent", "swift-service"):
             done = subprocess.run(["swiftc", "-typecheck", "-swift-version", "6", "-I", build / "Modules",
                                    *(word for each in clang for word in ("-Xcc", each)),
                                    ROOT / "examples" / example / "main.swift"], capture_output=True, text=True, timeout=PATIENCE)

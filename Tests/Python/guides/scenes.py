@@ -1,10 +1,8 @@
 """What the guides tell their readers to have before the first step, on throwaway machines with Muster's package."""
 import contextlib
-import importlib.metadata
 import pathlib
 import shutil
 import tempfile
-import zipfile
 from collections.abc import Callable
 
 from etcd.etcd_machines import ETCDCTL, Authority, certify, found, plant
@@ -58,18 +56,6 @@ def one_machine(scene: Scene) -> None:
 def two_machines(scene: Scene) -> None:
     scene.add("manager", 9)
     scene.add("n1", 1)
-
-
-def checkout(scene: Scene) -> None:
-    """A machine with the repository's examples, whose pip finds the Raft library."""
-    machine = scene.add("desk", 1)
-    shutil.copytree(ROOT / "examples", machine.path("/srv/examples"))
-    library = importlib.metadata.distribution("pysyncobj")
-    with zipfile.ZipFile(machine.path(f"/srv/pysyncobj-{library.version}-py3-none-any.whl"), "w") as wheel:
-        for file in library.files:
-            if file.parts[0] != ".." and file.suffix != ".pyc":
-                wheel.write(file.locate(), str(file))
-    machine.write("/etc/pip.conf", "[global]\nno-index = true\nfind-links = /srv\n")
 
 
 def running_etcd(scene: Scene) -> None:
@@ -187,7 +173,6 @@ SCENES = {
     "publishing": one_machine,
     "existing-etcd": running_etcd,
     "auditing": one_machine,
-    "connecting": checkout,
     "agents": after("existing-etcd", 1),
     "backtest": after("auditing", 1),
     "console": after("publishing", 3),
