@@ -122,7 +122,22 @@ package struct EtcdDisk: Sendable {
             (try? LocalFile.names(in: snap)) == ["db"],
             let start = try? LocalFile.read(snap + "/db", first: emptyDatabaseMax + 1)
         else { return false }
-        return start.count <= emptyDatabaseMax
+        return start.count <= emptyDatabaseMax || usesOnlyFirstPages(start)
+    }
+
+    /// Later releases of bbolt reserve 16 MiB at once. Each of its two first pages has the number of pages in use.
+    private static func usesOnlyFirstPages(_ start: [UInt8]) -> Bool {
+        func number(at offset: Int, bytes: Int) -> UInt64 {
+            start.dropFirst(offset).prefix(bytes).reversed().reduce(0) { $0 << 8 | UInt64($1) }
+        }
+        let pageSize = number(at: 24, bytes: 4)
+        return pageSize > 0
+            && [0, Int(pageSize)].allSatisfy { page in
+                let (magic, pagesInUse) = (
+                    number(at: page + 16, bytes: 4), number(at: page + 56, bytes: 8)
+                )
+                return magic == 0xED0C_DAED && pagesInUse <= UInt64(emptyDatabaseMax) / pageSize
+            }
     }
 
     /// Whether a small database has no trace of that member. etcd stores members by their hexadecimal ids.

@@ -123,6 +123,11 @@ class BlameTests(BlameCase):
         self.assertIn("correct --etcd", status)
         self.assertNotIn("muster replace", status)
 
+    @property
+    def is_recent(self):
+        version = subprocess.check_output(["etcd", "--version"], text=True).split()[2]
+        return [*map(int, version.split("."))] >= [3, 5, 30]
+
     def test_a_refused_login_is_one_problem_and_a_missing_role_is_a_notice(self):
         for words in ("user add root:secret", "user grant-role root root", "user add watcher:secret", "role add keys",
                       "role grant-permission keys --prefix readwrite muster/", "user grant-role watcher keys", "auth enable"):
@@ -135,8 +140,12 @@ class BlameTests(BlameCase):
         password = self.muster.folder / "password"
         password.write_text("secret\n")
         self.restart_agents("--etcd-user", "watcher", "--etcd-password-file", password)
-        wait_for("only the role is missed", lambda: self.causes("outage", "problem", "notice") == [("nodeWarning", "e1", "e2", "e3")])
-        self.assertIn("grant-role watcher root", self.muster.run("status").stdout)
+        if self.is_recent:
+            # This release tells its status only to the role root.
+            wait_for("the permission is missed", lambda: re.search("denies the agent's user watcher.*role root", self.output("status"), re.DOTALL))
+        else:
+            wait_for("only the role is missed", lambda: self.causes("outage", "problem", "notice") == [("nodeWarning", "e1", "e2", "e3")])
+            self.assertIn("grant-role watcher root", self.muster.run("status").stdout)
         self.etcd.control("--user", "root:secret", "user", "grant-role", "watcher", "root")
         self.restart_agents("--etcd-user", "watcher", "--etcd-password-file", password)
         wait_for("nothing is missed", lambda: not self.causes("outage", "problem", "notice"))
@@ -246,6 +255,8 @@ class BlameTests(BlameCase):
         name = f"member-{int(added):x}"
         wait_for("it is the only finding", lambda: self.causes("problem", "notice") == [("serverDown", name)])
         self.assertIn(peer, self.output("status"))
+        if self.is_recent:
+            self.skipTest("this release of etcd adds a member while a voter is away")
         self.assertIn("e4 cannot join yet", self.output("add", spare.name, "--dry-run"))
         self.muster.run("add", spare.name, "--no-wait")
         wait_for("the story names the voter", lambda: f"muster remove {name}" in self.output("why", spare.name))

@@ -143,7 +143,11 @@ class ReturningDiskTests(unittest.TestCase):
             self.muster.beside(self.etcd, newcomer)
             self.muster.wait("kv", "node/e4=up")
             self.muster.run("add", "e4", "--no-wait")
-            wait_for("the difference is found", lambda: any(each["code"] == "dataCorrupt" for each in self.findings()))
+            wait_for("the difference is found, or it votes",
+                     lambda: self.etcd.voters().get("e4") or any(each["code"] == "dataCorrupt" for each in self.findings()))
+            copies = [post(each.client, "kv/range", {"key": "a2V5", "serializable": True})["kvs"] for each in (last, newcomer)]
+            if copies[0] == copies[1]:
+                self.skipTest("this release of etcd has cut no entry in the forced recovery")
             self.assertEqual(self.etcd.voters(), {"e1": True, "e4": False})
 
     def test_old_members_accept_a_write_after_a_forced_recovery_and_it_stays_on_their_disks(self):

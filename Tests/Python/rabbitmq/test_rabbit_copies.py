@@ -316,6 +316,11 @@ class CopyTests(unittest.TestCase):
         until("the start fails", lambda: "cannot be started" in said.read_text())
         self.assertNotIn(new.name, self.first.peers())
 
+    def skip_if_queue_recovers(self, queue, advice):
+        until("the advice, or a leader", lambda: advice in self.status() or not is_old(self.first) and self.first.publish(queue, "probe"))
+        if advice not in self.status():
+            self.skipTest("this release elects a leader for such a queue by itself")
+
     def advice(self, function):
         """Waits until status names a call of the agent's function. Returns what runs that command."""
         found = until(f"status advises {function}", lambda: re.search(rf"`rabbitmqctl -n (\S+) eval '(\w+:{function}.*?)'`", self.status()))
@@ -342,7 +347,7 @@ class CopyTests(unittest.TestCase):
         for step in ("ra:force_delete_server(quorum_queues, {'%2F_old', node()})", f'size(rabbit_quorum_queue:recover(<<"/">>, [{record("old")}]))'):
             for broker in self.cluster.brokers:
                 broker.evaluate(step)
-        until("status has the advice", lambda: f"old, delete it again at the broker {self.first.name}" in self.status())
+        self.skip_if_queue_recovers("old", f"old, delete it again at the broker {self.first.name}")
         self.assertNotIn("finish_declarations", self.status())
         self.first.control("delete_queue", "old")
         self.muster.run("hold", self.victim.name, "--until-back", "--wait")
@@ -363,6 +368,7 @@ class CopyTests(unittest.TestCase):
         self.powers_off()
         self.victim.lose_disk()
         self.muster.beside(self.victim)
+        self.skip_if_queue_recovers("half", "finish_declarations")
         self.advice("finish_declarations")()
         self.assert_waits("the quorum queue pair")
         self.gives_up("pair")

@@ -311,9 +311,11 @@ class BrokerTests(Steps):
 
     def is_cut_off_and_emptied(self, muster, cluster, broker):
         """A broker that does not work is named. Its replicas move when somebody asks for that, also if an agent is killed meanwhile."""
-        broker.evaluate("[erlang:disconnect_node(Node) || Node <- nodes()]")
-        self.names(muster, "a partition of the network has cut the broker off from RabbitMQ's cluster")
-        self.names(muster, "suspend_listeners")
+        # Only Mnesia stays apart after the connections are back.
+        if is_old(broker):
+            broker.evaluate("[erlang:disconnect_node(Node) || Node <- nodes()]")
+            self.names(muster, "a partition of the network has cut the broker off from RabbitMQ's cluster")
+            self.names(muster, "suspend_listeners")
         broker.kill()
         self.names(muster, f"run `muster drain {broker.name}`")
         count = len(muster.events("commandIssued"))
