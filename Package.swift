@@ -78,11 +78,13 @@ let agents = [
 
 let interfaces = [
     module(
-        "Interfaces/MusterClient", results, ["MusterLogChoice", "MusterAgent", "MusterReading"]),
+        "Interfaces/MusterClient", results,
+        ["MusterLogChoice", "MusterAgent", "MusterReading", "MusterRequests"]),
     module("Interfaces/MusterCommandLine", ["MusterRuntime", "CYAML"]),
     module("Interfaces/MusterViews", rules, ["MusterFindings", "MusterCommandLine"]),
     module("Interfaces/MusterReading", results, services),
-    module("Interfaces/MusterRequests", results, ["MusterLogChoice", "MusterReading"]),
+    module(
+        "Interfaces/MusterRequests", results, ["MusterLogChoice", "MusterRemote", "MusterReading"]),
     module("Interfaces/MusterHTTP", ["MusterRuntime", "CLibmicrohttpd"]),
     module(
         "Interfaces/MusterGateway", rules, ["MusterRemote", "MusterAgent", "MusterHTTP", "CZlib"]),

@@ -132,6 +132,10 @@ channels:
         "$ref": "#/components/messages/readdressRequested"
       memberListRequested:
         "$ref": "#/components/messages/memberListRequested"
+      claimRequested:
+        "$ref": "#/components/messages/claimRequested"
+      pauseClaimRequested:
+        "$ref": "#/components/messages/pauseClaimRequested"
     bindings:
       kafka:
         topicConfiguration:
@@ -848,6 +852,28 @@ components:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
           "$ref": "./muster.memberListRequested.v1.json"
+    claimRequested:
+      name: muster.claimRequested.v1
+      title: claimRequested
+      summary: "Begin, renew or end a named permit or hold of a node."
+      traits:
+        - "$ref": "#/components/messageTraits/cloudEvent"
+        - "$ref": "#/components/messageTraits/clusterKey"
+      payload:
+        schemaFormat: "application/schema+json;version=draft-2020-12"
+        schema:
+          "$ref": "./muster.claimRequested.v1.json"
+    pauseClaimRequested:
+      name: muster.pauseClaimRequested.v1
+      title: pauseClaimRequested
+      summary: "Begin, renew or end a named pause of automation."
+      traits:
+        - "$ref": "#/components/messageTraits/cloudEvent"
+        - "$ref": "#/components/messageTraits/clusterKey"
+      payload:
+        schemaFormat: "application/schema+json;version=draft-2020-12"
+        schema:
+          "$ref": "./muster.pauseClaimRequested.v1.json"
     journal:
       name: muster.journal.v1
       title: journal

@@ -27,7 +27,7 @@ struct ClusterMetricsTests {
             groups: [])
         var node = NodeState(up, at: .zero)
         node.problems = [NodeProblem(.serverDown, "no answer")]
-        node.ordinaryHold = Interval(
+        node.ordinaryHolds[nil] = Claim(
             since: .zero, until: until, principal: try Principal("lia"), reason: "")
         state.nodes[id] = node
         let row = ResultValue.object(["cluster": .text("c"), "health": .text("well")])

@@ -57,7 +57,7 @@ struct UpgradeTests {
         }
     }
 
-    @Test func `a node that never restarts is not upgraded`() async throws {
+    @Test func `a node that never restarts is upgraded only with --no-restart`() async throws {
         try await Scene.withManager { scene in
             try await scene.withHeartbeats([1, 2, 3], without: []) {
                 try await Self.waitUntilWell(scene)
@@ -65,6 +65,10 @@ struct UpgradeTests {
                     "upgrade", "n3", "--id", "v2", "--run", "/bin/true", "--timeout", "3s")
                 #expect(
                     run.status == 6 && run.out.contains("has not restarted within"), "\(run.out)")
+                let plain = try await scene.muster(
+                    "upgrade", "n3", "--id", "v2", "--run", "/bin/true", "--no-restart", "--settle",
+                    "0s")
+                #expect(plain.status == 0, "\(plain.out)")
             }
         }
     }

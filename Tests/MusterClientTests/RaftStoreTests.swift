@@ -101,6 +101,17 @@ struct RaftStoreTests {
             _ = try await world.cluster.membership { $0.node("n4") != nil }
             #expect(nodes[3].syncStatus == .notStarted)
 
+            let refusal = try await world.cluster.withStopPermit(
+                of: "n2", named: "kernel", as: "ann", settling: .zero
+            ) {
+                await #expect(throws: Answer.Refusal.self) {
+                    try await world.cluster.withStopPermit(
+                        of: "n3", named: "disk", as: "bob", waitingUpTo: .zero
+                    ) {}
+                }
+            }
+            #expect(refusal?.code == "quorumAfter")
+
             let join = ["copy n1:4000", "start n4", "add n4:4000", "promote n4"]
             #expect(try await nodes[0].add("n4").outcome == .completed)
             try await eventually("n4 is in sync") { nodes[3].syncStatus == .synced }

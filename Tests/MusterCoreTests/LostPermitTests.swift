@@ -61,7 +61,7 @@ struct LostPermitTests {
         var known = try permit()
         known.until = known.until + .seconds(60)
         _ = try report(known)
-        #expect(world.permits(of: 1).map(\.interval.until) == [known.until])
+        #expect(world.permits(of: 1).map(\.claim.until) == [known.until])
     }
 
     @Test mutating func `the end of a permit from the backup does not hide a lost one`() throws {
@@ -115,7 +115,7 @@ struct LostPermitTests {
         world.apply([.node(.released(one, why: .expired, permit: known.id))])
         known.until = known.until + .seconds(60)
         _ = try report(known)
-        #expect(world.permits(of: 1).map(\.interval.until) == [known.until])
+        #expect(world.permits(of: 1).map(\.claim.until) == [known.until])
     }
 
     @Test mutating func `a request that waits in the backup gets no second permit`() throws {
@@ -132,7 +132,7 @@ struct LostPermitTests {
         #expect(world.permits(of: 1).map(\.id) == [id])
     }
 
-    @Test(arguments: [Duration.zero, Interval.lengthMax * 2])
+    @Test(arguments: [Duration.zero, Claim.lengthMax * 2])
     mutating func `a permit that has expired or is too long changes nothing`(left: Duration) throws
     {
         var known = try lostPermit()

@@ -90,7 +90,7 @@ struct PermitTests {
         for owner in ["ann", "ann", "bob"] {
             #expect(world.askToStop(1, by: owner) { $0.sender = shell } == nil)
         }
-        #expect(world.permits(of: 1).map(\.interval.principal.text) == ["ann", "bob"])
+        #expect(world.permits(of: 1).map(\.claim.principal.text) == ["ann", "bob"])
         world.restart(1)
         #expect(staysHeld() == true)
         #expect(world.askToStop(2, by: "carl") != nil)
@@ -137,14 +137,14 @@ struct PermitTests {
         world.restart(1)
         finish()
         #expect(staysHeld() == true)
-        #expect(world.permits(of: 1).map(\.interval.principal.text) == ["bob"])
+        #expect(world.permits(of: 1).map(\.claim.principal.text) == ["bob"])
     }
 
     @Test mutating func `it expires, and the other permits stay`() {
         #expect(world.ask(.holdUntilBack(node: one, lasting: .seconds(5))) == nil)
         #expect(world.askToStop(1, by: "bob") == nil)
         world.pass(seconds: 5)
-        #expect(world.permits(of: 1).map(\.interval.principal.text) == ["bob"])
+        #expect(world.permits(of: 1).map(\.claim.principal.text) == ["bob"])
         world.pass(seconds: 600)
         #expect(world.state.nodes[one]?.hold == nil)
     }
@@ -168,7 +168,7 @@ struct PermitTests {
 
     @Test(arguments: [true, false])
     mutating func `a permit in the old form ends in the same way`(_ wasAway: Bool) {
-        let interval = Interval(
+        let interval = Claim(
             since: world.state.at, until: world.state.at + .seconds(600),
             principal: Principal(unchecked: "ann"), reason: "")
         world.apply([
@@ -236,9 +236,9 @@ struct PermitTests {
         #expect(staysHeld() == false)
     }
 
-    @Test mutating func `a release of the node ends all, and fails the request that waits`() {
+    @Test mutating func `a release ends the only owner's permit, and fails the request that waits`()
+    {
         #expect(world.askToStop(1, until: .finished) == nil)
-        #expect(world.askToStop(1, by: "bob") == nil)
         let request = finish(settling: 60)
         #expect(world.ask(.release(node: one), by: "carl") == nil)
         #expect(world.permits(of: 1).isEmpty)
@@ -249,7 +249,7 @@ struct PermitTests {
         #expect(world.askToStop(1) == nil)
         #expect(world.askToStop(1, by: "bob") == nil)
         #expect(world.ask(.release(node: one)) == nil)
-        #expect(world.permits(of: 1).map(\.interval.principal.text) == ["bob"])
+        #expect(world.permits(of: 1).map(\.claim.principal.text) == ["bob"])
         #expect(world.askToStop(2) != nil)
     }
 
@@ -306,7 +306,7 @@ struct PermitTests {
         world.state.nodes.update(one) { $0.drained = .zero }
         #expect(world.ask(.release(node: one)) == nil)
         #expect(world.state.nodes[one]?.drained == nil)
-        #expect(world.permits(of: 1).map(\.interval.principal.text) == ["bob"])
+        #expect(world.permits(of: 1).map(\.claim.principal.text) == ["bob"])
         #expect(world.askToStop(2) != nil)
     }
 }

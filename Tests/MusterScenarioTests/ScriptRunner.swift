@@ -392,7 +392,7 @@ struct ScriptRunner {
         let length = try words.first { $0.hasPrefix("for=") }
             .map { try Self.duration(String($0.dropFirst(4))) }
         switch words[0] {
-        case "hold": return .hold(node: name, lasting: length ?? Interval.lengthDefault)
+        case "hold": return .hold(node: name, lasting: length ?? Claim.lengthDefault)
         case "release": return .release(node: name)
         case "place": return .place
         case "cancelMove": return .cancelMove(group: GroupID(unchecked: words[1]))
@@ -402,7 +402,7 @@ struct ScriptRunner {
             return .move(
                 group: GroupID(unchecked: words[1]), from: NodeID(unchecked: words[2]),
                 to: NodeID(unchecked: words[3]))
-        case "pause": return .pause(lasting: length ?? Interval.lengthDefault)
+        case "pause": return .pause(lasting: length ?? Claim.lengthDefault)
         case "resume": return .resume
         case "retry": return .retry(node: name)
         case "adopt": return .adopt(node: node)

@@ -55,9 +55,7 @@ struct JudgeTests {
         stage.start(1)
         try await stage.pass(seconds: 15)
         try stage.relyOnPermit()
-        withKnownIssue("Muster takes any restart for that of the permit's owner") {
-            #expect(stage.tally.excused(.permits)[.permitUsedUp] == nil)
-        }
+        #expect(stage.tally.excused(.permits).isEmpty)
     }
 
     @Test func `a removal beside a dead voter is a breach once the death can be known`()

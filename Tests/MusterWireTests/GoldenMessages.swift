@@ -149,6 +149,19 @@ enum GoldenMessages {
             ("resumeRequested", .resume, true),
             ("retryRequested", .retry(node: Sample.n3), true),
             ("readdressRequested", .readdress(node: Sample.n3), true),
+            (
+                "claimRequested",
+                .named(
+                    Sample.claimName, .holdUntilFinished(node: Sample.n3, lasting: .seconds(900))),
+                true
+            ),
+            (
+                "claimRequested.finish",
+                .named(
+                    Sample.claimName,
+                    .finish(node: Sample.n3, settling: .seconds(5), needsBoot: true)), true
+            ),
+            ("pauseClaimRequested", .named(Sample.claimName, .pause(lasting: .seconds(900))), true),
             ("approveRequested", .approve(SequenceNumber(1844)), true),
             ("adoptRequested", .adopt(node: Sample.n1), true),
             ("adoptRequested.least", .adopt(node: nil), false),
@@ -217,6 +230,7 @@ enum GoldenMessages {
             ("decision.copies", Sample.decision(cause, Sample.copyEvents, full: false)),
             ("decision.risks", Sample.decision(cause, Sample.endOfRisks, full: false)),
             ("decision.permits", Sample.permitDecision()),
+            ("decision.claims", Sample.decision(cause, Sample.claimEvents, full: false)),
             (
                 "decision.list",
                 Sample.decision(
@@ -290,6 +304,11 @@ enum GoldenMessages {
             Snapshot(
                 journalOffset: Offset(1), headOffset: nil, foldVersion: 1,
                 state: Sample.endedHoldState)
+        ),
+        (
+            "snapshot.claims",
+            Snapshot(
+                journalOffset: Offset(1), headOffset: nil, foldVersion: 1, state: Sample.claimState)
         ),
         (
             "snapshot.arrival",

@@ -22,7 +22,7 @@ extension Sample {
     static let gateState: ClusterState = {
         var state = ClusterState(id: cluster, genesis: hash(1))
         var node = NodeState(upLeast, at: time(1))
-        (node.identity.node, node.ordinaryHold, node.blank) = (n1, interval, true)
+        (node.identity.node, node.ordinaryHolds[nil], node.blank) = (n1, interval, true)
         node.plannedStop = PlannedStop(identity: node.identity, serverStart: 7)
         node.plannedStop?.awaySince = time(2)
         state.nodes[n1] = node

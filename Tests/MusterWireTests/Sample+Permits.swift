@@ -28,7 +28,7 @@ extension Sample {
     }()
 
     static let permit: Permit = {
-        var permit = Permit(id: RequestID(unchecked: "r-1"), interval: interval, ending: .finished)
+        var permit = Permit(id: RequestID(unchecked: "r-1"), claim: interval, ending: .finished)
         (permit.granted, permit.stopsAwaited) = (SequenceNumber(9), 1)
         permit.sender = Request.Sender(account: "root", machine: "m1", isAuthenticated: false)
         permit.sender?.session = 412
@@ -105,7 +105,7 @@ extension Sample {
         var state = permitState
         let (permit, end) = (permitGrant.permit, Permit.End(at: time(1), why: .back))
         state.nodes[n1]?.endedHolds.append(
-            .init(permit: permit.id, owner: permit.interval.principal, end: end))
+            .init(permit: permit.id, owner: permit.claim.principal, end: end))
         return state
     }()
 

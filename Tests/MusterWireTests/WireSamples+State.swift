@@ -94,7 +94,7 @@ extension Sample {
     static let events =
         firstEvents + laterEvents + seatEvents + historyEvents + spaceEvents + logEvents
         + inventoryEvents + gateEvents + permitEvents + copyEvents + authorityEvents
-        + endOfRisks + listEvents
+        + endOfRisks + listEvents + claimEvents
     static let logEvents: [Event] = [.node(.logAccepted(n3))]
 
     /// The events of the first release. Their golden file never changes.
@@ -191,7 +191,7 @@ extension Sample {
     }()
 
     static let blindness = Blindness(kind: .fleet, count: 30, of: 90)
-    static let interval = Interval(
+    static let interval = Claim(
         since: time(1), until: time(3_600_001), principal: alice, reason: "new disk")
     private static let action = Request.Action.add(
         node: n3, role: .voter, groups: .list([g2, g1]), wipe: store(2))
@@ -323,7 +323,7 @@ extension Sample {
         var freeze = ClusterState.Freeze(since: time(3), silent: [n1, n3])
         freeze.calmSince = time(4)
         state.freeze = freeze
-        state.pause = interval
+        state.pauses[nil] = interval
         state.blind = ClusterState.Blind(since: time(2), why: blindness)
         state.proposals = [
             Proposal(
@@ -353,7 +353,7 @@ extension Sample {
         node.stopAnnounced = true
         node.leaving = true
         node.roleIsSet = true
-        node.ordinaryHold = interval
+        node.ordinaryHolds[nil] = interval
         node.flaps = FlapScore(points: 3100, since: time(2), isFlapping: true)
         node.conflict = refusal
         node.conflictStart = Incarnation(7)

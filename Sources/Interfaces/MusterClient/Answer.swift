@@ -23,7 +23,7 @@ public struct Answer: Hashable, Sendable {
     }
 
     /// The reason of a refusal.
-    public struct Refusal: Hashable, Sendable, CustomStringConvertible {
+    public struct Refusal: Error, Hashable, Sendable, CustomStringConvertible {
         /// For programs: `floor`, `quorumAfter`, `unknownNode`, …
         public let code: String
         /// For people.

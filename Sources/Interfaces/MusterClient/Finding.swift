@@ -54,11 +54,7 @@ extension Cluster {
     /// ```
     public func findings() async throws -> [Finding] {
         try await ClientError.translating {
-            var loader = ProjectionLoader()
-            loader.cluster = id
-            let query = Query(
-                log, try await loader.load(log), Query.Scope(cluster: id, isExplicit: true),
-                ProcessContext(words: []))
+            let query = try await ClientRequester(cluster: self).query()
             guard let state = query.decided(id) else { return [] }
             let problems = try await ClusterProblems(
                 of: state, query.evidence(of: state), now: query.now, isAlone: false, log)

@@ -156,7 +156,7 @@ public final class LocalNode: Sendable {
         let refusal = session.own.state.value.record?.refusal?.sentence
         let reason =
             state != nil
-            ? "it has stopped before" : refusal ?? "`muster why` tells what it waits for"
+            ? "it has stopped before" : refusal ?? "`\(CommandText("why", node.name, of: id))` tells what it waits for"
         throw ClientError.unavailable("\(node.name) has not left its cluster: \(reason)")
     }
 

@@ -2,6 +2,7 @@ import MusterCommandLine
 import MusterLogChoice
 import MusterModel
 import MusterReading
+import MusterRemote
 import MusterRuntime
 import MusterState
 package import MusterViews
@@ -39,7 +40,8 @@ package struct PatientPermitRequest {
             do {
                 let outcome = try await attempt()
                 guard outcome.exitCode == .conflict, let refusal = outcome.refusal,
-                    ![.outOfRange, .changed, .superseded].contains(refusal.code), .now < end
+                    ![.outOfRange, .changed, .superseded, .nameTaken].contains(refusal.code),
+                    .now < end
                 else { return outcome }
                 reason = refusal.sentence + (outcome.background.map { "; " + $0 } ?? "")
                 pause = outcome.sequence == nil ? .seconds(1) : min(pause * 2, Self.pauseMax)
@@ -55,11 +57,21 @@ package struct PatientPermitRequest {
     }
 
     private func attempt() async throws -> RequestOutcome {
-        let foreseen = try await run.requester.withQuery(for: .read) { query in
+        let (foreseen, hasPermit) = try await run.requester.withQuery(for: .read) { query in
             let look = try await query.snapshot(of: try query.cluster())
-            return RequestOutcome.dryRun(
-                fresh(in: look.state), look.state, look.evidence ?? Evidence(),
+            var request = fresh(in: look.state)
+            // A server puts the name of the credential into the request.
+            request.principal =
+                try await (query.log as? RemoteLog)?.owner()?.name ?? request.principal
+            let foreseen = RequestOutcome.dryRun(
+                request, look.state, look.evidence ?? Evidence(),
                 at: max(look.healthTime, look.state.at), namesCluster: query.namesCluster)
+            return (
+                foreseen,
+                look.state.claims(on: request.action.node).contains {
+                    $0.permit?.sender == request.sender && $0.permit?.awaitsStop == true
+                }
+            )
         }
         if foreseen.isRefusedForGood { return foreseen }
         let request = foreseen.request
@@ -68,12 +80,26 @@ package struct PatientPermitRequest {
             isDry: run.isDry, sent: run.sent
         ).outcome()
         if outcome.word == .unanswered {
+            // Without a name, a late grant may renew a permit on which the caller relies.
+            if request.action.claimName != nil || !hasPermit { try await takeBack(request) }
             throw CommandError(
                 .unreachable, "no manager has answered, so the node may not stop",
                 advice: "see `muster managers`")
         }
         if outcome.word == .completed { try await waitForTransfers(of: request) }
         return outcome
+    }
+
+    /// A slow manager may still grant the permit, which nobody would use or end.
+    private func takeBack(_ request: Request) async throws {
+        guard let node = request.action.node else { return }
+        let action = Request.Action.release(node: node)
+        var release = Request(
+            id: .random(), principal: request.principal,
+            reason: "the answer has not arrived in time", validFor: Claim.lengthMax, onlyAt: nil,
+            overrides: [], action: request.action.claimName.map { .named($0, action) } ?? action)
+        release.permit = request.id
+        _ = try await RequestRun(release, from: run.requester, limit: nil, isDry: false).outcome()
     }
 
     /// The request with an unused id, because an earlier answer says nothing about now. It is valid

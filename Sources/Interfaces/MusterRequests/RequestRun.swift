@@ -27,6 +27,8 @@ package struct RequestRun: Sendable {
         _ request: Request, from requester: any Requester, limit: Duration?, isDry: Bool,
         showsProgress: Bool = false, sent: SentRequests = SentRequests()
     ) {
+        var request = request
+        request.sender = requester.sender(of: request.action)
         self.request = request
         self.requester = requester
         self.limit = limit
@@ -165,9 +167,6 @@ package struct RequestRun: Sendable {
     // MARK: Sending
 
     private func send(_ query: Query, _ state: ClusterState) async throws -> RequestOutcome {
-        var request = request
-        request.sender = .here(isAuthenticated: requester.isAuthenticated)
-        if request.action.asksForPermit { request.sender?.session = requester.session }
         let message = InputMessage(state.id, .request(request))
         var record = message.outgoing(
             EventOrigin(

@@ -1,6 +1,9 @@
+import Glibc
 package import MusterCommandLine
 package import MusterLogChoice
+import MusterModel
 package import MusterReading
+import MusterWire
 
 /// The origin of requests: a command, or the gate for Kubernetes.
 package protocol Requester: Sendable {
@@ -10,11 +13,24 @@ package protocol Requester: Sendable {
     var isAuthenticated: Bool { get }
     /// The credential that a server has checked for the request; nil if there is none.
     var credential: String? { get }
-    /// Tells apart the permits that have the same principal; nil if the caller has no session.
-    var session: UInt32? { get }
+    /// Whether the requests are those of this process's user, so that its session and sudo tell who asks.
+    var isInShell: Bool { get }
 
     /// Runs `body` with the present state of the log. Errors of the log become a `CommandError`.
     func withQuery<Result>(
         for access: LogChoice.Access, _ body: (Query) async throws -> Result
     ) async throws -> Result
+}
+
+extension Requester {
+    func sender(of action: Request.Action) -> Request.Sender {
+        var sender = Request.Sender.here(isAuthenticated: isAuthenticated)
+        guard isInShell else { return sender }
+        // A value that is no name tells nobody apart.
+        sender.sudoUser = context.environment["SUDO_USER"].flatMap { try? Principal($0) }
+        if action.asksForPermit, action.claimName == nil {
+            sender.session = UInt32(exactly: getsid(0))
+        }
+        return sender
+    }
 }

@@ -58,7 +58,10 @@ package final class SentRequests: Sendable {
                 """
             if request.action.asksForPermit, let node = request.action.node {
                 let release = CommandText(
-                    "release", arguments: [node.text], options: ["--permit", request.id.text],
+                    "release", arguments: [node.text],
+                    options: request.action.claimName.map { ["--name", $0.text] } ?? [
+                        "--permit", request.id.text,
+                    ],
                     of: cluster)
                 return follow
                     + "\n  if you will not stop the node, take it back: \(release.description)"
@@ -79,7 +82,7 @@ extension Request.Action {
         case .configure, .cancel, .cancelMove, .extend, .hold, .release, .drain, .move, .place,
             .pause, .resume,
             .adopt, .holdUntilBack, .holdUntilFinished, .finish,
-            .forget, .readdress:
+            .forget, .readdress, .named:
             false
         }
     }

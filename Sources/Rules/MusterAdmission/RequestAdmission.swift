@@ -30,7 +30,8 @@ package struct RequestAdmission: RuleComponent {
     /// reported instead.
     package func refusalIfAboutHeldNode(_ request: Request) -> Refusal? {
         switch request.action {
-        case .hold, .holdUntilBack, .holdUntilFinished, .finish, .release, .readdress: return nil
+        case .hold, .holdUntilBack, .holdUntilFinished, .finish, .release, .readdress, .named:
+            return nil
         case .extend where request.permit != nil: return nil
         default: break
         }

@@ -80,7 +80,7 @@ struct RequestDispatcher: ComponentWithAllocator {
         }
         let (holds, moves) = (MaintenanceHolds(situation), PlacementRequests(allocator))
         let (roles, changeRequests) = (RoleChanges(allocator), RequestsOnExistingChanges(allocator))
-        switch request.action {
+        switch request.action.unnamed {
         // Requests that change a node's membership.
         case .add(let node, let role, let groups, let wipe):
             return try Joins(allocator).eventsForAddRequest(
@@ -121,10 +121,11 @@ struct RequestDispatcher: ComponentWithAllocator {
                 settling: settling, needsBoot: needsBoot)
         case .hold(let node, let length):
             return try withCompletion(holds.eventsHoldingNode(request, node, for: length))
-        case .release(let node): return try withCompletion(holds.eventsReleasingNode(request, node))
+        case .release, .resume:
+            return try withCompletion(ClaimRequest(situation, request).eventsEndingClaims())
         case .pause(let length):
             return try withCompletion(holds.eventsPausingAutomation(request, for: length))
-        case .resume: return try withCompletion(holds.eventsResumingAutomation())
+        case .named: preconditionFailure("a claim has one name")
         // Requests about the cluster as a whole.
         case .configure(let patch):
             return try withCompletion(eventsChangingPolicy(patch, by: request.id))

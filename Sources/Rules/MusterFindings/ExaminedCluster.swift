@@ -123,7 +123,7 @@ struct ExaminedCluster {
     func isOutagePlanned(_ node: NodeID) -> Bool {
         guard state.isHeld(node, at: now) else { return false }
         guard let nodeState = state.nodes[node], nodeState.ordinaryHold == nil,
-            let granted = nodeState.permits?.all.map(\.interval.since).min()
+            let granted = nodeState.permits?.all.map(\.claim.since).min()
         else { return true }
         return !nodeState.problems.contains { problem in
             problem.code.meansServerFailure && problem.since.map { $0 < granted } == true

@@ -73,7 +73,7 @@ struct Onset {
     {
         switch condition {
         case .held(let hold): hold.since
-        case .permitted(let permit): permit.interval.since
+        case .permitted(let permit): permit.claim.since
         case .identityConflict: state.nodes[node]?.onsets?.conflict
         case .agentOnOtherDisk, .needsRequestToRejoin: state.nodes[node]?.started
         case .overruled: groups.compactMap { state.groups[$0]?.disputedSince }.min()

@@ -25,7 +25,7 @@ struct ListRequests: ListComponent {
             return decision.events + (isAccepted ? [] : request.completionEvents.all)
         }
 
-        switch request.action {
+        switch request.action.unnamed {
         case .add(let node, _, _, _): return try decide(node, add)
         case .replace(let node, let successor) where successor == node:
             return try decide(node, copyAgain)
@@ -45,7 +45,7 @@ struct ListRequests: ListComponent {
             proposed.action = open.action
             try throwIfRefused(RequestAdmission(situation).refusalIfAboutHeldNode(proposed))
             return try events(for: proposed, approving: id)
-        case .configure, .extend, .hold, .release, .pause, .resume, .forget(nil): return nil
+        case .configure, .extend, .hold, .release, .pause, .resume, .named, .forget(nil): return nil
         case .replace:
             throw RefusalError(.onlyForRaft("add the new node, and then remove the old one"))
         case .holdUntilBack, .holdUntilFinished, .finish:

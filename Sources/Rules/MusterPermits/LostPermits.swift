@@ -18,7 +18,7 @@ package struct LostPermits: RuleComponent {
 
     /// Whether the journal is known to have lost decisions about the node that may still matter to somebody.
     func mayHaveLostHolds(of nodeState: NodeState) -> Bool {
-        if let restore = cluster.restoredAt, now - restore < Interval.lengthMax { return true }
+        if let restore = cluster.restoredAt, now - restore < Claim.lengthMax { return true }
         return nodeState.holds.contains { $0.reason.hasPrefix(Self.reasonPrefix) }
     }
 
@@ -39,7 +39,7 @@ package struct LostPermits: RuleComponent {
     /// Every member is believed, because the node's own agent may have been down at the grant. An invented
     /// permit can only hold up other work.
     private func isCredible(_ known: KnownPermit, from reporter: NodeID) -> Bool {
-        guard now < known.until, known.until <= min(known.since, now) + Interval.lengthMax
+        guard now < known.until, known.until <= min(known.since, now) + Claim.lengthMax
         else { return false }
         return known.node == reporter || cluster.isMember(reporter)
     }
@@ -51,18 +51,19 @@ package struct LostPermits: RuleComponent {
         -> NodeEvent?
     {
         if var permit = nodeState.permits?[known.id] {
-            let until = min(known.until, permit.interval.since + Interval.lengthMax)
-            guard permit.interval.until < until else { return nil }
-            permit.interval.until = until
+            let until = min(known.until, permit.claim.since + Claim.lengthMax)
+            guard permit.claim.until < until else { return nil }
+            permit.claim.until = until
             return .permitChanged(known.node, permit, why: .extended)
         }
         if hasEnded(known, of: nodeState) { return nil }
         let reason =
             "\(Self.reasonPrefix), and the agent of \(report.observer.node) remembers it"
-        let interval = Interval(
+        let claim = Claim(
             since: now, until: known.until, principal: known.owner, reason: reason)
-        var permit = Permit(id: known.id, interval: interval, ending: known.ending)
+        var permit = Permit(id: known.id, claim: claim, ending: known.ending)
         permit.granted = cluster.head.sequence.next
+        (permit.claim.name, permit.claim.sudoUser) = (known.name, known.sudoUser)
         var grant = PermitGrant(permit, run: nil)
         grant.unchecked = PermitGrant.recordedAgain
         return .stopAllowed(known.node, grant: grant)

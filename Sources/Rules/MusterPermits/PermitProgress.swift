@@ -32,7 +32,7 @@ package struct PermitProgress: RuleComponent {
         if let conversion = nodeState.eventConvertingLegacyPermit {
             return .act(NonEmptyEvents(.node(conversion)))
         }
-        guard let expiry = permits.all.map(\.interval.until).min() else { return .settled }
+        guard let expiry = permits.all.map(\.claim.until).min() else { return .settled }
         if let event = eventForUnrecordedStartOrStop { return .act(NonEmptyEvents(.node(event))) }
         return NonEmptyEvents(permits.all.flatMap(eventsAdvancingPermit)).map(Verdict.act)
             ?? .wait(Wait(.refusal(.held(node, nodeState.hold?.until)), until: .time(expiry)))
@@ -57,7 +57,10 @@ package struct PermitProgress: RuleComponent {
     /// The events that end the permit, or record progress towards its end.
     private func eventsAdvancingPermit(_ permit: Permit) -> [Event] {
         // Keep the permit while its owner may still stop the node.
-        if permit.awaitsStop || permit.ending == .finished && permit.finish == nil { return [] }
+        let mayStillStop = permit.awaitsStop || permit.ending == .finished && permit.finish == nil
+        if mayStillStop && !(DeliberateBug.permitInherited.isOn && permit.lastStop != nil) {
+            return []
+        }
         // End the permit if the node has lost its data. The node would never catch up, and the
         // permit would block its replacement.
         let hasLostDisk =
@@ -67,7 +70,7 @@ package struct PermitProgress: RuleComponent {
             return permit.eventsToEnd(on: node, .diskLost)
         }
         guard let finish = permit.finish else {
-            let isBack = isSeenRunning(after: permit.interval.since) && hasCaughtUp(for: permit)
+            let isBack = isSeenRunning(after: permit.claim.since) && hasCaughtUp(for: permit)
             return isBack ? permit.eventsToEnd(on: node, .back) : []
         }
         return eventsWhileStabilizing(permit, finish)

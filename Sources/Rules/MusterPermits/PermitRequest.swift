@@ -5,7 +5,7 @@ internal import MusterSafety
 internal import MusterState
 package import MusterVerdicts
 
-/// Rules 7.11 and 7.13: grants, extends, finishes and releases permits. A permit allows its owner
+/// Rules 7.11 and 7.13: grants, extends and finishes permits. A permit allows its owner
 /// to stop a node.
 package struct PermitRequest: RuleComponent {
     package let situation: Situation
@@ -33,37 +33,24 @@ package struct PermitRequest: RuleComponent {
         throws(RefusalError)
         -> [Event]
     {
-        var permit = Permit(
-            id: request.id,
-            interval: try MaintenanceHolds(situation).validatedInterval(of: length, for: request),
-            ending: ending)
+        let claims = ClaimRequest(situation, request)
+        var permit = Permit(id: request.id, claim: try claims.newClaim(for: length), ending: ending)
         (permit.granted, permit.sender) = (cluster.head.sequence.next, request.sender)
-        let renewedPermit =
-            permits.first(where: wasGrantedForThisRequest)
-            ?? (ending == .back ? permits.first(where: isRenewalOf) : nil)
-        if renewedPermit == nil, permits.count >= Permits.countMax {
+        let renewed = permits.filter { wasGrantedForThisRequest($0) || claims.renews($0) }
+        if renewed.isEmpty, permits.count >= Permits.countMax {
             try throwIfRefused(automation.refusalIfHeld(node))
         }
-        permit.interval.until = max(permit.interval.until, renewedPermit?.interval.until ?? .zero)
+        permit.claim.until = renewed.map(\.claim.until).reduce(permit.claim.until, max)
+        permit.isRenewal = permit.claim.name != nil && !renewed.isEmpty
         let grant = try StopProof(situation, request, nodeState).grantIfSafe(permit)
-        return (renewedPermit?.eventsToEnd(on: node, .renewed) ?? []) + [
+        return renewed.flatMap { $0.eventsToEnd(on: node, .renewed) } + [
             .node(.stopAllowed(node, grant: grant))
-        ]
-            + eventsTransferringLeaderships
+        ] + eventsTransferringLeaderships
     }
 
     /// A request may still wait in a backup, while an agent brings its permit back (rule 7.14).
     private func wasGrantedForThisRequest(_ permit: Permit) -> Bool {
-        permit.id == request.id && permit.interval.principal == request.principal
-    }
-
-    /// Whether this request is a retry of the request that obtained `permit`, and the permit is
-    /// still unused. A client retries if the answer was lost. Both requests must come from the same
-    /// session, because two programs may use the same name.
-    private func isRenewalOf(_ permit: Permit) -> Bool {
-        permit.awaitsStop && permit.lastStop == nil && request.sender?.session != nil
-            && permit.interval.principal == request.principal
-            && permit.interval.reason == request.reason && permit.sender == request.sender
+        permit.id == request.id && permit.claim.principal == request.principal
     }
 
     /// Records that the permit's owner has finished working on the node. The request completes when
@@ -73,60 +60,38 @@ package struct PermitRequest: RuleComponent {
         -> NonEmptyEvents
     {
         var permit = try permitOfRequester()
-        if settling < .zero || settling > Interval.lengthMax {
-            throw RefusalError(.outOfRange(settling.milliseconds, Interval.lengthMax))
+        if settling < .zero || settling > Claim.lengthMax {
+            throw RefusalError(.outOfRange(settling.milliseconds, Claim.lengthMax))
         }
         if needsBoot && permit.machineStart == nil { throw RefusalError(.bootUnknown(node)) }
         permit.finish = Permit.Finish(
             requests: (permit.finish?.requests ?? []) + [request.id], at: now,
             settling: settling, needsBoot: needsBoot)
-        return request.acceptanceEvents.appending([
-            .node(.permitChanged(node, permit, why: .finished))
-        ])
+        return request.acceptanceEvents.appending(
+            ClaimRequest(situation, request).eventsTakingBackRequests + [
+                .node(.permitChanged(node, permit, why: .finished))
+            ])
     }
 
     /// Postpones the expiry of the requester's permit, up to the maximum length of a permit.
     package func eventsExtendingPermit(by delay: Duration) throws(RefusalError) -> [Event] {
         var permit = try permitOfRequester()
-        let latest = permit.interval.since + Interval.lengthMax
-        permit.interval.until = min(permit.interval.until + max(.zero, delay), latest)
+        let latest = permit.claim.since + Claim.lengthMax
+        permit.claim.until = min(permit.claim.until + max(.zero, delay), latest)
         return [.node(.permitChanged(node, permit, why: .extended))]
     }
 
-    /// Ends the permit with this id, whoever owns it. If the permit has not been granted yet, its
-    /// request is cancelled. If it has already ended, nothing happens.
-    func eventsReleasingPermit(_ id: RequestID) throws(RefusalError) -> [Event] {
-        if let waitingRequest = cluster.waitingRequest(id),
-            waitingRequest.request.action.asksForPermit,
-            waitingRequest.request.action.node == node
-        {
-            return waitingRequest.rejectionEvents(.supersededBy(node, request.id.text)).all
-        }
-        guard let permit = nodeState.permits?[id] else {
-            let isKnownRequest = cluster.requests.contains { $0.id == id }
-            if isKnownRequest { return [] }
-            throw RefusalError(.noPermit(node, id.text))
-        }
-        return permit.eventsToEnd(on: node, .request)
-            + RemovalDeadlines(situation).eventsRestartingDelay(of: node, because: .released)
-    }
-
-    /// The permit that the request names or, if it names none, the requester's only permit for this
-    /// node.
+    /// The permit that the request means.
     private func permitOfRequester() throws(RefusalError) -> Permit {
-        let matching = permits.filter {
-            now < $0.interval.until && $0.id == request.permit ?? $0.id
+        let live = permits.filter { now < $0.claim.until }
+        guard let name = request.action.claimName else {
+            return try UnnamedClaims(situation, request).permit(among: live, of: node)
         }
-        let permitsOfRequester = matching.filter { $0.interval.principal == request.principal }
-        if permitsOfRequester.count > 1 {
-            let ids = permitsOfRequester.map(\.id.text).joined(separator: ", ")
-            throw RefusalError(.severalPermits(node, permitsOfRequester.count, ids))
+        try throwIfRefused(ClaimRequest(situation, request).refusalIfNameIsTaken)
+        guard let permit = live.last(where: { $0.claim.name == name }) else {
+            throw RefusalError(.noPermit(node, name.text))
         }
-        if let permit = permitsOfRequester.first { return permit }
-        guard let other = matching.first else {
-            throw RefusalError(.noPermit(node, request.permit?.text))
-        }
-        throw RefusalError(.anothersPermit(node, 1, other.interval.principal.text))
+        return permit
     }
 
     /// The events that start transferring the node's leaderships. A group is skipped if it has no

@@ -98,7 +98,7 @@ package struct Automation: RuleComponent {
     // MARK: Holds, pauses and flapping
 
     /// The node's current maintenance hold; nil if the node is not held.
-    package func currentHold(of node: NodeID) -> Interval? {
+    package func currentHold(of node: NodeID) -> Claim? {
         nodes[node]?.hold.flatMap { now < $0.until ? $0 : nil }
     }
 

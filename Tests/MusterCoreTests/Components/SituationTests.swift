@@ -21,7 +21,7 @@ import Testing
             let situation = voting.situation(after: seconds) { state in
                 state.policy?.removal = .act
                 state.nodes.update(node) {
-                    $0.ordinaryHold = Interval(
+                    $0.ordinaryHolds[nil] = Claim(
                         since: now, until: now + .seconds(10),
                         principal: Principal(unchecked: "test"), reason: "")
                 }

@@ -76,11 +76,11 @@ struct IncidentStep: ExpressibleByStringInterpolation {
     /// Somebody has a permit that lasts until the work is finished. The agents of scripts answer no questions about stops.
     static func permitToStop(_ node: String) -> Self {
         Self { scene in
-            let interval = Interval(
+            let interval = Claim(
                 since: scene.world.now, until: scene.world.now + .seconds(3600),
                 principal: Principal(unchecked: "ann"), reason: "")
             let permit = Permit(
-                id: RequestID(unchecked: "p1"), interval: interval, ending: .finished)
+                id: RequestID(unchecked: "p1"), claim: interval, ending: .finished)
             let grant = PermitGrant(permit, run: nil)
             scene.runner.world.state.apply(
                 .node(.stopAllowed(NodeID(unchecked: node), grant: grant)), id: .zero)

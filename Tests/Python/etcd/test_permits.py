@@ -9,7 +9,8 @@ import unittest
 
 import pytest
 from fixtures.built import MUSTER
-from fixtures.patience import PATIENCE, wait_for
+from fixtures.fleet import rows
+from fixtures.patience import PATIENCE, free_ports, wait_for
 
 from etcd.agents import Members, Writer
 from etcd.harness import EtcdMuster
@@ -73,6 +74,39 @@ class PermitTests(unittest.TestCase):
 
     def orders(self):
         return sorted(self.muster.folder.glob("order.*"))
+
+    def test_two_admins_with_sudo_and_a_crash_leave_the_first_permit(self):
+        for user, words in (("ann", "permit --name kernel --wait"), ("bob", "hold --until-back --wait"), ("bob", "release")):
+            self.muster.environment["SUDO_USER"] = user
+            self.muster.run(*words.split(), self.one)
+        self.assertIn("nameTaken", self.muster.run("finish", self.one, "--name", "kernel", check=False).stdout)
+        self.restart(self.one)
+        self.assert_stays_held(self.one)
+        self.muster.environment["SUDO_USER"] = "ann"
+        self.muster.run("finish", self.one, "--name", "kernel", "--settle", "0s")
+        self.muster.run("permit", self.two, "--name", "kernel", "--wait")
+
+    def test_a_request_without_an_answer_is_taken_back(self):
+        self.muster.current.send_signal(signal.SIGSTOP)
+        answer = self.muster.run("permit", self.one, "--name", "late", "--timeout", "1s", check=False)
+        self.muster.current.send_signal(signal.SIGCONT)
+        self.assertIn("may not stop", answer.stderr)
+        self.muster.run("permit", self.two, "--name", "next", "--wait")
+        self.assertEqual(sum(b'"operation":"release"' in value for _, value in rows(self.muster.folder / "muster.db", "requests")), 1)
+
+    def test_a_machine_asks_only_for_its_own_permits(self):
+        (port,), credential = free_ports(1), self.muster.folder / "credential"
+        self.muster.start("server", [MUSTER, "manager", "--serve-log", f"127.0.0.1:{port}"])
+        wait_for("the server has its key", (self.muster.folder / "muster.db.access/server").exists)
+        credential.touch(0o600)
+        credential.write_text(self.muster.run("token", "create", "--machine", self.one).stdout)
+        remote = ("--log", f"https://127.0.0.1:{port}", "--credential", str(credential))
+        for line in (f"permit {self.two} --name reboot", f"permit {self.one} --name reboot --already-down --reason hurry",
+                     f"release {self.one}", f"remove {self.one}", "pause --name reboot"):
+            self.assertIn("may not publish", self.muster.run(*line.split(), *remote, check=False).stderr, line)
+        for line in ("permit --wait", "permit --wait", "finish --settle 0s"):
+            self.muster.run(*line.split(), self.one, "--name", "reboot", *remote)
+        self.assertFalse(self.is_held(self.one))
 
     def next_order(self, process):
         """The file of the next program that runs, and its node."""

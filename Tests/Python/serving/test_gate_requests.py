@@ -25,11 +25,16 @@ class KubernetesHandler(http.server.BaseHTTPRequestHandler):
 
     def do_GET(self):
         answer = {"items": self.server.pods} if "/pods?" in self.path else {"spec": {"replicas": self.server.replicas}}
+        answer = next((pod for pod in self.server.pods if self.path.endswith("/pods/" + pod["metadata"]["name"])), answer)
         body = json.dumps(answer).encode()
         self.send_response(200)
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)
+
+    def do_PATCH(self):
+        self.rfile.read(int(self.headers["Content-Length"]))
+        self.do_GET()
 
     def log_message(self, *_):
         pass
@@ -98,10 +103,10 @@ class GateRequestTests(unittest.TestCase):
         with socket.socket() as client:
             return client.connect_ex(("127.0.0.1", self.webhook)) == 0
 
-    def review(self, pod):
+    def review(self, pod, **more):
         """The answer of the gate to a dry run of the pod's deletion."""
         review = {"request": {"uid": "1", "namespace": "default", "resource": {"resource": "pods"}, "operation": "DELETE",
-                              "oldObject": pod, "dryRun": True}}
+                              "oldObject": pod, "dryRun": True, **more}}
         request = urllib.request.Request(f"https://127.0.0.1:{self.webhook}/admit/0123456789abcdef", json.dumps(review).encode(),
                                          {"Content-Type": "application/json"})
         with urllib.request.urlopen(request, context=ssl.create_default_context(cafile=self.world.folder / "ca.crt"), timeout=PATIENCE) as answer:
@@ -165,7 +170,18 @@ class GateRequestTests(unittest.TestCase):
         self.kubernetes.pods = [running_pod("kv-1", uid="old", deletionTimestamp="2026-01-01T00:00:00Z")]
         self.start_gate("--gate-hold=25s")
         extension = self.request("the pod kv-1 is still terminating")
-        hold = self.request("the pod kv-1 is being deleted, uid old")
+        hold = self.request("the pod kv-1 is being deleted")
+        self.assertEqual(hold["name"], "pod-old")
         self.assertEqual(extension["permit"], hold["request"])
         self.kubernetes.pods = [running_pod("kv-1", uid="new")]
         self.assertEqual(self.request("the pod kv-1 is replaced")["permit"], hold["request"])
+
+    def test_a_drain_that_the_budget_refuses_does_not_block_the_repair(self):
+        self.kubernetes.pods = pods = [ready_pod(name, self.start_server()) for name in FOUNDERS]
+        pods[2]["status"]["conditions"][0]["status"] = "False"
+        pods[2]["status"]["containerStatuses"].append({"name": "exporter", "ready": False, "state": {"waiting": {}}})
+        self.start_gate("--gate-set=kv", "--gate-budget", "--gate-probe=etcd")
+        eviction = {"operation": "CREATE", "subResource": "eviction", "name": "kv-1"}
+        wait_for("the gate has set the budget", lambda: not self.review(None, **eviction)["allowed"])
+        self.assertIn("disruption budget", self.review(None, **eviction, dryRun=False)["status"]["message"])
+        self.assertTrue(self.review(pods[2], dryRun=False)["allowed"])

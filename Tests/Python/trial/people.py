@@ -129,7 +129,8 @@ class Person:
             nodes = [self.engine.node(each) for each in (first, second) if each]
             if not nodes:
                 return
-            line = f"upgrade {' '.join(nodes)} --id u{self.chance.randrange(10**6)} --run /etc/muster/upgrade-{self.name} --timeout 1m"
+            name = f"u{self.chance.randrange(10**6)}"
+            line = f"upgrade {' '.join(nodes)} --id {name} --run /etc/muster/upgrade-{self.name} --timeout 1m"
             if self.installation.offers("upgrade", "--settle"):
                 line += " --settle 3s"
             with concurrent.futures.ThreadPoolExecutor() as pool:
@@ -142,8 +143,8 @@ class Person:
                         self.stop_and_start(machine)
                         wish.unlink()
             # An upgrade that has stopped keeps its permit.
-            for node in nodes if run.result() else ():
-                self.insist(f"release {node}")
+            if run.result():
+                self.end_unused_permits(name)
 
     def insist(self, line: str) -> None:
         """Repeats a request while the manager does not answer."""
@@ -192,10 +193,10 @@ class Person:
             else:
                 self.use_engine(notice)
 
-    def end_unused_permits(self) -> bool:
+    def end_unused_permits(self, word: str = "") -> bool:
         """Runs the release that `status` advises for each permit whose owner has ended the work. Returns whether there was one."""
         _, notices = advice_in(self.installation.query("status"))
-        lines = re.findall(r"will not stop \S+ any more, run `muster (release [^`]+)`", " ".join(notices))
+        lines = re.findall(r"will not stop \S+ any more, run `muster (release [^`]+)`", " ".join(each for each in notices if word in each))
         for line in lines:
             self.insist(line)
         return bool(lines)

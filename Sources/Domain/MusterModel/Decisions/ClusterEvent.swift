@@ -14,9 +14,11 @@ package enum ClusterEvent: Hashable, Sendable {
     case blinded(Blindness)
     /// The manager was not blind for a whole lease.
     case sighted
-    /// Automation only observes until the end of the interval.
-    indirect case paused(Interval)
+    /// Automation only observes until the end of the claim.
+    indirect case paused(Claim)
+    /// The pause without an id has ended.
     case resumed(why: Event.ReleaseReason)
+    indirect case pauseEnded(RequestID, why: Event.ReleaseReason)
     /// Only the history of the cluster remains. A node that names it creates it again.
     case forgotten
 

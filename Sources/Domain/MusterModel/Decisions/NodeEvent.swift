@@ -47,8 +47,8 @@ package enum NodeEvent: Hashable, Sendable {
     /// The replicas on the node move to other nodes. It stays in the cluster. The request is answered
     /// when it has none; nil: no request waits.
     indirect case drained(NodeID, by: Principal, request: RequestID? = nil)
-    /// Automation ignores the node until the end of the interval.
-    indirect case held(NodeID, Interval)
+    /// Automation ignores the node until the end of the claim.
+    indirect case held(NodeID, Claim)
     /// The node gets a permit. Only the old form of this event has `serverStart`, and no grant.
     indirect case stopAllowed(NodeID, serverStart: UInt64? = nil, grant: PermitGrant?)
     /// The server of a node with a permit has stopped or restarted.
@@ -56,7 +56,9 @@ package enum NodeEvent: Hashable, Sendable {
     /// The server of such a node runs. The end of this run is its next stop.
     indirect case serverSeen(NodeID, ServerRun)
     indirect case permitChanged(NodeID, Permit, why: Permit.Amendment)
-    /// A permit has ended; nil: the ordinary hold has.
+    /// The hold with this id has ended.
+    indirect case holdEnded(NodeID, RequestID, why: Event.ReleaseReason)
+    /// A permit has ended; nil: the hold without an id has.
     indirect case released(NodeID, why: Event.ReleaseReason, permit: RequestID? = nil)
     indirect case joinRefused(NodeID, store: StoreID, Refusal)
     /// The join is complete.
@@ -80,7 +82,8 @@ package enum NodeEvent: Hashable, Sendable {
             .logAccepted(let node), .stopAllowed(let node, _, _), .wentAway(let node),
             .serverSeen(let node, _), .permitChanged(let node, _, _),
             .matchNoted(let node, _, _), .drained(let node, _, _), .held(let node, _),
-            .released(let node, _, _), .joinRefused(let node, _, _), .joined(let node),
+            .released(let node, _, _), .holdEnded(let node, _, _), .joinRefused(let node, _, _),
+            .joined(let node),
             .removed(let node, _, _), .forgotten(let node), .spaceObserved(let node, _),
             .inventoryChanged(let node, _), .copiesMissed(let node, _), .copiesGivenUp(let node, _),
             .acceptedRisksEnded(let node):

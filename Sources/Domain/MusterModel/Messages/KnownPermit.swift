@@ -7,13 +7,16 @@ package struct KnownPermit: Hashable, Sendable {
     package var ending: Permit.Ending
     package var since: Timestamp
     package var until: Timestamp
+    package var name: RequestID?
+    package var sudoUser: Principal?
 
     package init(_ permit: Permit, of node: NodeID) {
         self.node = node
         id = permit.id
-        owner = permit.interval.principal
+        owner = permit.claim.principal
         ending = permit.ending
-        since = permit.interval.since
-        until = permit.interval.until
+        since = permit.claim.since
+        until = permit.claim.until
+        (name, sudoUser) = (permit.claim.name, permit.claim.sudoUser)
     }
 }

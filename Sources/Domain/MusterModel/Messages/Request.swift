@@ -15,7 +15,7 @@ package struct Request: Hashable, Sendable {
     package var sender: Sender?
     /// The protected groups, or kinds of them, that may lose their majority (rule 4.10).
     package var riskedGroups: [String] = []
-    /// The one permit that `finish`, `extend` or `release` is about; nil if it names none.
+    /// The id of the one claim that `finish`, `extend`, `release` or `resume` is about; nil if it names none.
     package var permit: RequestID?
 
     /// The process that writes a request to the log, as it describes itself.
@@ -26,6 +26,8 @@ package struct Request: Hashable, Sendable {
         package var isAuthenticated: Bool
         /// Its session, which tells two shells of one user apart; nil if it does not say.
         package var session: UInt32?
+        /// Who has become its user with sudo; nil if nobody has.
+        package var sudoUser: Principal?
 
         package init(account: String, machine: String, isAuthenticated: Bool) {
             self.account = account
@@ -84,6 +86,8 @@ package struct Request: Hashable, Sendable {
         case adopt(node: NodeID?)
         /// Hide a node that is gone; nil: the whole cluster.
         case forget(node: NodeID?)
+        /// `hold`, `holdUntilFinished`, `finish`, `release`, `pause` or `resume` for the claim with this name.
+        indirect case named(RequestID, Action)
     }
 
     /// A policy that a request can override (rule 4.8).
@@ -127,16 +131,24 @@ extension Request.Action {
             .finish(let node, _, _), .readdress(let node):
             node
         case .adopt(let node), .forget(let node): node
+        case .named(_, let action): action.node
         }
     }
 
+    /// The name of its claim; nil if it has none.
+    package var claimName: RequestID? { if case .named(let name, _) = self { name } else { nil } }
+
+    /// The same action without the name of a claim.
+    package var unnamed: Self { if case .named(_, let action) = self { action } else { self } }
+
     /// Whether it asks for a hold or a permit.
-    package var holdsNode: Bool { if case .hold = self { true } else { asksForPermit } }
+    package var holdsNode: Bool { if case .hold = unnamed { true } else { asksForPermit } }
 
     /// Whether it asks for a permit to stop its node.
     package var asksForPermit: Bool {
         switch self {
         case .holdUntilBack, .holdUntilFinished: true
+        case .named(_, let action): action.asksForPermit
         case .configure, .add, .remove, .cancel, .promote, .demote, .transfer, .replace, .extend,
             .hold, .finish, .release, .drain, .move, .cancelMove, .place, .pause, .resume, .retry,
             .approve, .adopt, .forget, .readdress:

@@ -84,6 +84,8 @@ extension Refusal.Code {
         case .notReported: Refusal.notReported
         case .permitEnded: Refusal.permitEnded
         case .wrongPermit: Refusal.noPermit
+        case .nameTaken: Refusal.nameTaken
+        case .unclearClaim: Refusal.unclearClaim
         case .noSource: Refusal.noSource
         case .ownData: Refusal.ownData
         case .otherData: Refusal.otherData

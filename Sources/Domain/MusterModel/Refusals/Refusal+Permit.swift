@@ -3,6 +3,8 @@
 extension MembershipRule {
     fileprivate static let owner = Self(
         "7.13", "a permit belongs to its owner, and others can only release it")
+    fileprivate static let claims = Self(
+        "7.13", "a request changes only the claim that it clearly means")
 }
 
 extension Refusal {
@@ -39,11 +41,22 @@ extension Refusal {
         "you have \(count) permits of \(node); name one with --permit: \(ids)"
     }
 
+    package static let nameTaken = RefusalReason(.nameTaken, .claims) {
+        (_, node: NodeID?, owner: String) in
+        "\(owner) has a claim with this name\(node.map { " on \($0)" } ?? ""); other work needs another name"
+    }
+
+    package static let unclearClaim = RefusalReason(.unclearClaim, .claims) {
+        (_, node: NodeID?, why: String) in
+        (node.map { "on \($0), " } ?? "in this cluster, ") + why
+    }
+
     /// - Parameter why: an `Event.ReleaseReason`.
     package static let permitEnded = RefusalReason(.permitEnded) { (_, node: NodeID, why: String) in
         switch Event.ReleaseReason(rawValue: why) {
         case .diskLost: "\(node) has come back without its data, and needs a replacement"
         case .expired: "the permit has expired before \(node) was healthy again"
+        case .renewed: "its owner has asked for the permit again, so the work on \(node) goes on"
         default: "somebody has released the permit before \(node) was healthy again"
         }
     }

@@ -95,7 +95,7 @@ extension Refusal {
     /// most one day.
     static func until(_ end: Timestamp?) -> String {
         guard let end else { return "" }
-        return end.milliseconds <= Interval.lengthMax.milliseconds
+        return end.milliseconds <= Claim.lengthMax.milliseconds
             ? " for another \(length(milliseconds: max(0, end.milliseconds)))"
             : " until \(clock(end))"
     }

@@ -65,7 +65,7 @@ package struct Refusal: Hashable, Sendable {
         // The engine
         case evidenceMissing, protectedQuorum, protectedCopy, vetoed, copiesPending
         // Permits
-        case notReported, wrongPermit, permitEnded
+        case notReported, wrongPermit, permitEnded, nameTaken, unclearClaim
         // A list of members
         case noSource, ownData, otherData, outage, lastCopy, excluded, restored, raftReported
         case copyFailed, onlyForRaft

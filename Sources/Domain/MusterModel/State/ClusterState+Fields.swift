@@ -97,9 +97,9 @@ extension ClusterState {
         _modify { yield &fields.own.value.freeze }
     }
 
-    package var pause: Interval? {
-        get { fields.shared.value.pause }
-        _modify { yield &fields.own.value.pause }
+    package var pauses: Claims {
+        get { fields.shared.value.pauses }
+        _modify { yield &fields.own.value.pauses }
     }
 
     package var blind: Blind? {

@@ -43,8 +43,8 @@ package struct ClusterState: Equatable, Sendable {
         var drains: [Drain] = []
         /// Set while the blindness guard suspends removals.
         @usableFromInline var freeze: Freeze?
-        /// The pause of automation. It has no effect after its end.
-        var pause: Interval?
+        /// The pauses of automation. None has an effect after its end.
+        var pauses = Claims()
         /// Set while the manager may be blind.
         var blind: Blind?
         /// Open proposals, oldest first.

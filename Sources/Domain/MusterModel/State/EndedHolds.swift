@@ -28,7 +28,7 @@ package struct EndedHolds: Hashable, Sendable {
 
     /// The entries of the last day, which is as long as a hold can last.
     package func recent(at now: Timestamp) -> [Entry] {
-        all.filter { now - $0.end.at < Interval.lengthMax }
+        all.filter { now - $0.end.at < Claim.lengthMax }
     }
 
     /// Notes an end, and forgets those that are too old or too many.

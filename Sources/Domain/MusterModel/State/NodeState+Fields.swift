@@ -97,9 +97,9 @@ extension NodeState {
         _modify { yield &fields.own.value.plannedStop }
     }
 
-    package var ordinaryHold: Interval? {
-        get { fields.shared.value.ordinaryHold }
-        _modify { yield &fields.own.value.ordinaryHold }
+    package var ordinaryHolds: Claims {
+        get { fields.shared.value.ordinaryHolds }
+        _modify { yield &fields.own.value.ordinaryHolds }
     }
 
     package var lastPermitEnd: Permit.End? {

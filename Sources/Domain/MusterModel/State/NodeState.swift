@@ -33,8 +33,8 @@ package struct NodeState: Hashable, Sendable {
         @usableFromInline var stopAnnounced = false
         /// Whether its current start has asked to leave.
         @usableFromInline var leaving = false
-        /// The hold that allows no stop. It has no effect after its end.
-        @Boxed var ordinaryHold: Interval?
+        /// The holds that allow no stop. None has an effect after its end.
+        var ordinaryHolds = Claims()
         /// Nil if it has none.
         @Boxed var permits: Permits?
         /// Nil if none of its permits has ended yet.

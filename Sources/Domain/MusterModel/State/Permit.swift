@@ -3,7 +3,7 @@ package struct Permit: Hashable, Sendable {
     /// The id of the request that got it.
     package var id: RequestID
     /// When it was granted, when it expires, and its owner.
-    package var interval: Interval
+    package var claim: Claim
     package var ending: Ending
     /// The process that asked for it; nil if the request did not say.
     package var sender: Request.Sender?
@@ -17,6 +17,8 @@ package struct Permit: Hashable, Sendable {
     package var machineStart: UInt64?
     /// Nil until its owner says that the work is finished.
     package var finish: Finish?
+    /// Whether it has taken the place of a permit with the same name.
+    package var isRenewal = false
 
     /// What ends a permit before it expires.
     package enum Ending: String, CaseIterable, Hashable, Sendable {
@@ -70,9 +72,9 @@ package struct Permit: Hashable, Sendable {
         case unsteady
     }
 
-    package init(id: RequestID, interval: Interval, ending: Ending) {
+    package init(id: RequestID, claim: Claim, ending: Ending) {
         self.id = id
-        self.interval = interval
+        self.claim = claim
         self.ending = ending
     }
 

@@ -36,7 +36,7 @@ package struct Permits: Hashable, Sendable {
             }
         }
         all.append(permit)
-        (run, watchedSince) = (grant.run, permit.interval.since)
+        (run, watchedSince) = (grant.run, permit.claim.since)
     }
 
     /// Notes the end of the server's run.
@@ -47,7 +47,7 @@ package struct Permits: Hashable, Sendable {
         for place in all.indices {
             if counts && all[place].awaitsStop {
                 all[place].stopsAwaited -=
-                    DeliberateBug.permitInherited.isOn ? all[place].stopsAwaited : 1
+                    1
             }
             all[place].lastStop = moment
             all[place].finish?.steadySince = nil
@@ -73,17 +73,20 @@ package struct Permits: Hashable, Sendable {
 }
 
 extension NodeState {
+    /// The longest hold that allows no stop.
+    package var ordinaryHold: Claim? { ordinaryHolds.longest }
+
     /// The hold or the permit that lasts longest; nil if it has neither. It has no effect after its end.
-    package var hold: Interval? {
+    package var hold: Claim? {
         guard let permits else { return ordinaryHold }
         return permits.all.reduce(ordinaryHold) { longest, permit in
-            longest.flatMap { $0.until >= permit.interval.until ? $0 : nil } ?? permit.interval
+            longest.flatMap { $0.until >= permit.claim.until ? $0 : nil } ?? permit.claim
         }
     }
 
-    /// Its ordinary hold and all its permits.
-    package var holds: [Interval] {
-        (ordinaryHold.map { [$0] } ?? []) + (permits?.all ?? []).map(\.interval)
+    /// Its ordinary holds and all its permits.
+    package var holds: [Claim] {
+        ordinaryHolds.all + (permits?.all ?? []).map(\.claim)
     }
 
     /// The moment from which reports show whether it is there: the given one, or the end of its last permit.

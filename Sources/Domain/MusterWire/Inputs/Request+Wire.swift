@@ -25,7 +25,7 @@ extension Request {
             "The protected groups, or kinds of them, that may lose their majority.")
         try field(
             "permit", &permit, since: 6,
-            "The one permit that a request to finish, extend or release is about.")
+            "The id of the one claim that a request to finish, extend, release or resume is about.")
     }
 }
 
@@ -46,6 +46,7 @@ extension Request.Sender: WireObject {
             "Whether it has checked that the principal asks.")
         try field(
             "session", &session, since: 6, "Its session, which tells two shells of one user apart.")
+        try field("sudoUser", &sudoUser, since: 22, "Who has become its user with sudo.")
     }
 }
 
@@ -58,14 +59,15 @@ extension Request.Action: WireUnion {
         .configure(PolicyPatch()), .add(node: .zero, role: .voter, groups: .all, wipe: nil),
         .remove(node: .zero), .promote(node: .zero), .demote(node: .zero),
         .transfer(group: .zero, to: .zero), .replace(node: .zero, with: nil), .cancel(node: .zero),
-        .extend(node: .zero, by: .zero), .hold(node: .zero, lasting: Interval.lengthDefault),
-        .release(node: .zero), .pause(lasting: Interval.lengthDefault), .resume,
+        .extend(node: .zero, by: .zero), .hold(node: .zero, lasting: Claim.lengthDefault),
+        .release(node: .zero), .pause(lasting: Claim.lengthDefault), .resume,
         .retry(node: .zero), .approve(.zero), .adopt(node: nil), .forget(node: nil),
         .drain(node: .zero), .move(group: .zero, from: .zero, to: .zero), .place,
-        .cancelMove(group: .zero), .holdUntilBack(node: .zero, lasting: Interval.lengthDefault),
-        .holdUntilFinished(node: .zero, lasting: Interval.lengthDefault),
+        .cancelMove(group: .zero), .holdUntilBack(node: .zero, lasting: Claim.lengthDefault),
+        .holdUntilFinished(node: .zero, lasting: Claim.lengthDefault),
         .finish(node: .zero, settling: Permit.Finish.settlingDefault, needsBoot: false),
         .readdress(node: .zero), .configure(.choosingMemberList),
+        .named(.zero, .release(node: .zero)), .named(.zero, .resume),
     ])
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -83,6 +85,10 @@ extension Request.Action: WireUnion {
             }
             try field("policy", &patch, "The members to change.")
             field.set(&self, to: .configure(patch))
+        case .named(let name, let action):
+            var message = ClaimMessage(name, action)
+            try message.visit(&field)
+            field.set(&self, to: message.action)
         case .add, .remove, .replace, .adopt, .forget: try visitMembers(&field)
         case .promote, .demote, .transfer, .cancel, .extend, .retry: try visitChange(&field)
         case .drain, .move, .cancelMove, .place: try visitPlacement(&field)

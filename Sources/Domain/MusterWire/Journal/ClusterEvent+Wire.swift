@@ -7,6 +7,7 @@ extension ClusterEvent: EventPart {
         .policyConfigured(.zero), .identified(.zero),
         .timeGap(from: .zero, to: .zero, why: .silence), .frozen(silent: []), .calmed, .thawed,
         .blinded(.zero), .sighted, .paused(.zero), .resumed(why: .request), .forgotten,
+        .pauseEnded(.zero, why: .request),
     ]
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -45,6 +46,11 @@ extension ClusterEvent: EventPart {
             field.kind("automationResumed", "The pause has ended.")
             try field("why", &why, "Whether a request ended it, or its time was over.")
             field.set(&self, to: .resumed(why: why))
+        case .pauseEnded(var id, var why):
+            field.kind("pauseEnded", "A pause with an id has ended. Others may remain.")
+            try field("claim", &id, "Its id.")
+            try field("why", &why, "What has ended it.")
+            field.set(&self, to: .pauseEnded(id, why: why))
         case .forgotten: field.kind("clusterForgotten", "Only the history remains.")
         }
     }

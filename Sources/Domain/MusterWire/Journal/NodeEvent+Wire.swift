@@ -19,6 +19,7 @@ extension NodeEvent: EventPart {
         .stopAllowed(.zero, grant: nil), .wentAway(.zero), .serverSeen(.zero, .zero),
         .permitChanged(.zero, .zero, why: .finished), .copiesMissed(.zero, []),
         .copiesGivenUp(.zero, .zero), .acceptedRisksEnded(.zero),
+        .holdEnded(.zero, .zero, why: .request),
     ]
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -32,6 +33,11 @@ extension NodeEvent: EventPart {
             try visitMembership(&field)
         case .strayObserved, .strayEnded, .strayAccepted: try visitStray(&field)
         case .stopAllowed, .wentAway, .serverSeen, .permitChanged: try visitPermit(&field)
+        case .holdEnded(var node, var id, var why):
+            try field.kind("holdEnded", &node, "A hold with an id has ended. Others may remain.")
+            try field("claim", &id, "Its id.")
+            try field("why", &why, "What has ended it.")
+            field.set(&self, to: .holdEnded(node, id, why: why))
         case .copiesMissed(var node, var disks):
             try field.kind("copiesMissed", &node, "Its earlier disks have last copies.")
             try field("disks", &disks, "All such disks; empty if there is none any more.")
@@ -197,10 +203,10 @@ extension NodeEvent: EventPart {
             try field(
                 "request", &request, since: 5, "The request that waits until it has no replica.")
             field.set(&self, to: .drained(node, by: principal, request: request))
-        case .held(var node, var interval):
+        case .held(var node, var claim):
             try field.kind("nodeHeld", &node, "Automation ignores the node for a while.")
-            try interval.visit(&field)
-            field.set(&self, to: .held(node, interval))
+            try claim.visit(&field)
+            field.set(&self, to: .held(node, claim))
         case .released(var node, var why, var permit):
             try field.kind("nodeReleased", &node, "The hold or a permit has ended.")
             try field("why", &why, "What has ended it.")

@@ -19,7 +19,10 @@ extension ClusterState: WireObject {
         try field("tombstones", &tombstones, default: .zero, "The removed stores, in order.")
         try field("requests", &requests, default: [], "The last requests, oldest first.")
         try field("freeze", &freeze, "Set while the blindness guard suspends removals.")
-        try field("pause", &pause, "The pause of automation; absent if there is none.")
+        try field(
+            "pause", &pauses[nil], "The pause of automation without an id; absent if there is none."
+        )
+        try field("pauses", &pauses.identified, since: 22, default: [], "The other pauses.")
         try field("blind", &blind, "Set while the manager may be blind.")
         try field("proposals", &proposals, default: [], "The open proposals, oldest first.")
         try field(

@@ -16,7 +16,8 @@ extension NodeState: WireKeyed, WireMapValue {
         try field(
             "roleIsSet", &roleIsSet,
             "Whether a request has set the role. Then the node's own settings do not change it.")
-        try field("hold", &ordinaryHold, "Its hold for maintenance; absent if there is none.")
+        try field("hold", &ordinaryHolds[nil], "Its hold without an id; absent if there is none.")
+        try field("holds", &ordinaryHolds.identified, since: 22, default: [], "Its other holds.")
         try field("flaps", &flaps, default: .zero, "Its flap score; absent if it is 0.")
         try field("conflict", &conflict, "Its identity conflict; absent if there is none.")
         try field("conflictStart", &conflictStart, "Its start when the conflict was last seen.")

@@ -2,11 +2,11 @@ package import MusterModel
 
 extension Permit: WireObject {
     package static let shape = SchemaShape("permit", "One owner's permission to stop a node.")
-    package static var zero: Self { Self(id: .zero, interval: .zero, ending: .back) }
+    package static var zero: Self { Self(id: .zero, claim: .zero, ending: .back) }
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try field("id", &id, "The id of the request that got it.")
-        try interval.visit(&field)
+        try claim.visit(&field)
         try field(
             "ending", &ending,
             "Whether it ends when the node is back, or when its owner has finished.")
@@ -19,6 +19,9 @@ extension Permit: WireObject {
             "machineStart", &machineStart,
             "The boot of the machine at the grant; absent if unknown.")
         try field("finish", &finish, "Present once its owner has said that the work is finished.")
+        try field(
+            "renewal", &isRenewal, since: 22, default: false,
+            "Whether it renews a permit with its name.")
     }
 }
 

@@ -26,7 +26,7 @@ extension Proposal.Past: WireObject {
     }
 }
 
-extension Interval: WireObject {
+extension Claim: WireObject {
     package static let shape = SchemaShape("interval", "A hold or a pause: its time and reason.")
     package static var zero: Self { Self(since: .zero, until: .zero, principal: .zero, reason: "") }
 
@@ -35,6 +35,10 @@ extension Interval: WireObject {
         try field("until", &until, "Its end.")
         try field("principal", &principal, "Who asked for it.")
         try field("reason", &reason, "The reason in their words.")
+        try field("sudoUser", &sudoUser, since: 22, "Who has become the principal with sudo.")
+        try field("name", &name, since: 22, "What its owner calls the work.")
+        try field(
+            "claim", &id, since: 22, "The id of a hold or a pause; one of them can be without.")
     }
 }
 

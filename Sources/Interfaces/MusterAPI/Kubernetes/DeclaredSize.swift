@@ -108,6 +108,11 @@ actor DeclaredSize {
         budget = next
     }
 
+    /// Why the budget will refuse the eviction; nil if it may allow it, or if there is none.
+    func whyBudgetRefuses(_ pod: Pod) async throws -> String? {
+        try await budget?.refusal(toEvict: pod)
+    }
+
     /// The problem for `muster status`; nil if there is none, or if it may be over in a moment.
     private func shortfall(of state: ClusterState?, _ pods: [Pod], from size: Int?) -> String? {
         if let refusedPolicy {

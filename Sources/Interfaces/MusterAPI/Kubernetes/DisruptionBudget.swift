@@ -33,6 +33,22 @@ package struct DisruptionBudget: Sendable {
         return Proof.quorum(of: remaining.count) + withoutVote.count
     }
 
+    /// Why Kubernetes will refuse the eviction; nil if the budget may allow it.
+    ///
+    /// Kubernetes asks the gate first. A drain that keeps trying would keep a permit that it cannot use, and
+    /// that permit would prevent the repair of the pod which is not ready.
+    func refusal(toEvict pod: Pod) async throws -> String? {
+        guard pod.isReady, let needed = written?.count, let cluster = pod.cluster else {
+            return nil
+        }
+        let ready = try await api.pods(of: ClusterID(cluster)).count {
+            $0.isReady && !$0.isTerminating && $0.name != pod.name
+        }
+        return ready >= needed
+            ? nil
+            : "the disruption budget \(name) needs \(needed) ready pods, and has \(ready) without \(pod.name)"
+    }
+
     /// Writes the number when it has changed, and now and then because a tool may replace the budget.
     ///
     /// - Parameters:

@@ -54,8 +54,7 @@ struct GuardedCluster: Sendable {
 extension GuardedCluster: Requester {
     var isAuthenticated: Bool { true }
     var credential: String? { nil }
-    /// All gates use the same session, so a repeated request renews a permit.
-    var session: UInt32? { 0 }
+    var isInShell: Bool { false }
 
     func withQuery<Result>(
         for access: LogChoice.Access, _ body: (Query) async throws -> Result

@@ -93,7 +93,7 @@ package enum KubernetesServices {
                 of: $0, api, cluster, policy: policy,
                 hasBudget: call.flag("gate-budget"), warnings: warnings)
         }
-        let limit = call.duration("gate-hold") ?? Interval.lengthDefault
+        let limit = call.duration("gate-hold") ?? Claim.lengthDefault
         let permits = PodPermits(api: api, cluster: cluster, limit: limit, logger: call.logger)
         let reminder = RolloutReminder(api, cluster, logger: call.logger)
         let webhook = PodStopWebhook(

@@ -3,7 +3,7 @@ import MusterModel
 import MusterRuntime
 import MusterState
 
-/// The permits that the gate holds for pods. Each belongs to one pod, whose uid is in its reason.
+/// The permits that the gate holds for pods. Each belongs to one pod, whose uid is in its name.
 ///
 /// Kubernetes does not say what it has done after the gate has agreed. So this type watches the pods:
 ///
@@ -11,7 +11,7 @@ import MusterState
 /// |---|---|
 /// | is not deleted, for example because a budget has refused | is released |
 /// | is terminating, and its agent is still heard | is extended, or asked for if the pod has none |
-/// | has a successor that runs | is finished, if no stop has used it up |
+/// | has a successor that runs | is finished |
 /// | is gone, and its node is no member | is released, because no server returns from that stop |
 struct PodPermits: Sendable {
     let api: KubernetesAPI
@@ -35,8 +35,9 @@ struct PodPermits: Sendable {
         // Kubernetes stops the pod at once, so a server that is down cannot come back in between.
         overrides.append(.alreadyDown)
         let outcome = try await cluster.request(
-            .holdUntilBack(node: pod.node, lasting: limit), overriding: overrides,
-            because: cause + Self.mark + pod.uid, isDry: isDry)
+            .named(pod.claimName, .holdUntilFinished(node: pod.node, lasting: limit)),
+            overriding: overrides,
+            because: cause, isDry: isDry)
         return outcome.obstacle
     }
 
@@ -76,28 +77,33 @@ struct PodPermits: Sendable {
     )
         -> (action: Request.Action, reason: String)?
     {
-        let interval = permit.interval
-        guard interval.principal == GuardedCluster.principal,
-            interval.reason.contains(Self.mark)
+        let claim = permit.claim
+        guard claim.principal == GuardedCluster.principal,
+            claim.name?.text.hasPrefix("pod-") == true
         else { return nil }
-        guard let pod, interval.reason.hasSuffix(Self.mark + pod.uid) else {
+        guard let pod, claim.name == pod.claimName else {
             if !state.groups.isEmpty, [.removed, .known].contains(state.membership(of: node)) {
                 return (.release(node: node), "\(node) is no member, and its pod is gone")
             }
-            guard let pod, pod.runs, !pod.isTerminating, permit.awaitsStop else { return nil }
-            let finish = Request.Action.finish(node: node, settling: .seconds(5), needsBoot: false)
+            guard let pod, pod.runs, !pod.isTerminating, permit.finish == nil else { return nil }
+            // After a deletion by force, the old server may still run.
+            let settling: Duration = permit.lastStop == nil ? .seconds(5) : .zero
+            let finish = Request.Action.finish(node: node, settling: settling, needsBoot: false)
             return (finish, "the pod \(pod.name) is replaced")
         }
         if pod.isTerminating {
-            let isDue = state.isHeard(pod) && interval.until - now < Self.margin
+            let isDue = state.isHeard(pod) && claim.until - now < Self.margin
             let extend = Request.Action.extend(node: node, by: min(limit, .seconds(120)))
             return isDue ? (extend, "the pod \(pod.name) is still terminating") : nil
         }
-        return now - interval.since > Self.deletionDelayMax
+        return now - claim.since > Self.deletionDelayMax
             ? (.release(node: node), "the pod \(pod.name) was not deleted") : nil
     }
 
-    private static let mark = ", uid "
+}
+
+extension Pod {
+    fileprivate var claimName: RequestID { RequestID(unchecked: "pod-" + uid) }
 }
 
 extension ClusterState {

@@ -38,6 +38,7 @@ actor StopJudge {
         if !isHeard && (pod.isOnLostMachine || review.isByNodeController && state != nil) {
             return nil
         }
+        if stop == .eviction, let reason = try await size?.whyBudgetRefuses(pod) { return reason }
         let cause = "\(stop.rawValue) of the pod \(pod.name) by \(review.user.cut(toBytes: 150))"
         guard let container else {
             if let reason = try await unheldDeletion(in: state) { return reason }

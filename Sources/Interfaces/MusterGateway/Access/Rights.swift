@@ -23,7 +23,7 @@ extension Grant: Rights {
     /// Nodes and observers read only what concerns them.
     package func mayRead(_ topic: Topic) -> Bool {
         switch owner.role {
-        case .reader, .operator: true
+        case .reader, .operator, .machine: true
         case .node: topic == .members || topic == .commands
         case .observer: topic == .members
         }
@@ -31,7 +31,7 @@ extension Grant: Rights {
 
     /// Both keys begin with the cluster, and the subject of a command names its executor.
     package func sees(_ record: LogRecord) -> Bool {
-        guard owner.role.isOfCluster else { return true }
+        if owner.role.readsEverything { return true }
         guard let cluster = owner.cluster, let key = record.key,
             key.prefix(while: { $0 != UInt8(ascii: "/") }).elementsEqual(cluster.text.utf8)
         else { return false }
@@ -88,6 +88,19 @@ extension Grant: Rights {
         return record
     }
 
+    /// A name limits a request to the claims of its sender.
+    private func isAboutOwnPermit(_ request: Request) -> Bool {
+        guard owner.role == .machine, request.overrides.isEmpty, request.riskedGroups.isEmpty else {
+            return false
+        }
+        switch request.action {
+        case .named(_, .holdUntilFinished(let node, _)), .named(_, .finish(let node, _, _)),
+            .named(_, .release(let node)):
+            return node == NodeID(unchecked: owner.name.text)
+        default: return false
+        }
+    }
+
     /// The content under the owner's own name; nil if the owner may not say it.
     private func permitted(_ message: InputMessage) -> InputMessage.Content? {
         if owner.role.isOfCluster && message.cluster != owner.cluster { return nil }
@@ -95,7 +108,7 @@ extension Grant: Rights {
         case .request(var request):
             request.principal = owner.name
             request.sender?.isAuthenticated = true
-            return owner.role == .operator ? .request(request) : nil
+            return owner.role == .operator || isAboutOwnPermit(request) ? .request(request) : nil
         case .fact(.nodeReportedUp(var opinion)):
             opinion.observer = owner.name
             return owner.role == .observer ? .fact(.nodeReportedUp(opinion)) : nil

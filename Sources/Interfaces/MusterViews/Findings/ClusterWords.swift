@@ -28,9 +28,16 @@ struct ClusterWords {
         case .noServer: Wording(Messages.firstServer(of: context.state))
         case .paused(let pause):
             Wording(
-                "automation is paused \(SymptomWords.until(pause))", context.requests,
+                "automation is paused \(SymptomWords.until(pause))",
+                pause.id == nil
+                    ? context.requests
+                    : [
+                        Remedy(
+                            "to end this pause, run",
+                            CommandText(ending: .pause(pause), of: context.named))
+                    ],
                 detail:
-                    "Muster begins no change by itself, but still carries out requests. Ask \(pause.principal.text) before you end the pause"
+                    "Muster begins no change by itself, but still carries out requests. Ask \(pause.owner) before you end the pause"
             )
         case .proposals(let first, let others):
             Wording(

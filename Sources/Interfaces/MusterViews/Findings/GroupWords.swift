@@ -231,7 +231,7 @@ struct GroupWords {
     ) -> Wording {
         let warnings = mustNotStop.map { node -> Remedy in
             let permits = context.state.nodes[node]?.permits?.all ?? []
-            let owners = Set(permits.map(\.interval.principal.text)).sorted()
+            let owners = Set(permits.map(\.claim.principal.text)).sorted()
             return
                 "tell \(Messages.brief(owners)) not to use the permit to stop \(node) now, because \(group) would lose its majority"
         }

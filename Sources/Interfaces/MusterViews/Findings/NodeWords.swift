@@ -155,7 +155,7 @@ struct NodeWords {
     }
 
     private func permitted(_ permit: Permit) -> Wording {
-        let (words, owner) = (PermitWords(of: node), permit.interval.principal.text)
+        let (words, owner) = (PermitWords(of: node), permit.claim.owner)
         let finish = Remedy(
             permit.ending == .finished
                 ? "when the work on \(node) is done, \(owner) runs"
@@ -200,8 +200,8 @@ struct NodeWords {
             detail: origin + place)
     }
 
-    private func held(_ hold: Interval) -> Wording {
-        let release = CommandText(.release(node: node), of: context.named)
+    private func held(_ hold: Claim) -> Wording {
+        let release = CommandText(releasing: hold, of: node, in: context.named)
         return Wording(
             "node \(node) is held \(SymptomWords.until(hold))",
             [

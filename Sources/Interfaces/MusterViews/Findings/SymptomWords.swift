@@ -51,8 +51,9 @@ struct SymptomWords {
     }
 
     /// The end of a sentence about a hold or a pause.
-    static func until(_ interval: Interval) -> String {
-        "until \(Messages.moment(interval.until)), as requested by \(interval.principal.text)"
-            + (interval.reason.isEmpty ? "" : ": \(interval.reason)")
+    static func until(_ claim: Claim) -> String {
+        "until \(Messages.moment(claim.until)), as requested by \(claim.owner)"
+            + (claim.name.map { " for \($0)" } ?? "")
+            + (claim.reason.isEmpty ? "" : ": \(claim.reason)")
     }
 }

@@ -72,7 +72,11 @@ struct ListWords {
             ofNode(
                 "\(node) is held \(SymptomWords.until(hold))",
                 risk: "Muster neither adds nor removes it by itself",
-                [step("to end the hold", .release(node: node))])
+                [
+                    Remedy(
+                        "to end the hold, run",
+                        CommandText(releasing: hold, of: node, in: context.named))
+                ])
         case .unsynced:
             ofNode(
                 "\(node) is a member without the data",

@@ -19,6 +19,23 @@ extension CommandText {
             overrides.compactMap(\.flag) + riskedGroups.map { "risk-group=\($0)" })
     }
 
+    /// The command with which anybody ends the claim.
+    init(ending live: LiveClaim, of cluster: ClusterID?) {
+        switch live {
+        case .permit(let node, _):
+            self.init("release", node.text, options: ["--permit", live.id.text], of: cluster)
+        case .hold(let node, _):
+            self.init("release", node.text, options: ["--claim", live.id.text], of: cluster)
+        case .pause: self.init("resume", options: ["--claim", live.id.text], of: cluster)
+        }
+    }
+
+    init(releasing hold: Claim, of node: NodeID, in cluster: ClusterID?) {
+        self =
+            hold.id == nil
+            ? Self(.release(node: node), of: cluster) : Self(ending: .hold(node, hold), of: cluster)
+    }
+
     private static func words(
         _ action: Request.Action
     ) -> (command: String, arguments: [String], options: [String]) {
@@ -39,6 +56,10 @@ extension CommandText {
             ("replace", [node.text], newcomer.map { ["--with", $0.text] } ?? [])
         case .cancel(let node): ("cancel", [node.text], [])
         case .extend(let node, let by): ("extend", [node.text], ["--by", time(by)])
+        case .named(let name, .holdUntilFinished(let node, let lasting)):
+            ("permit", [node.text], ["--name", name.text, "--for", time(lasting)])
+        case .named(let name, let action):
+            (words(action).0, words(action).1, ["--name", name.text] + words(action).2)
         case .holdUntilBack(let node, let lasting):
             ("hold", [node.text], ["--until-back", "--for", time(lasting)])
         case .holdUntilFinished(let node, let lasting):

@@ -20,13 +20,13 @@ extension Messages {
             ?? holds(behind: refusal, state) ?? releasesByID(refusal, state)
     }
 
-    /// The commands that end the permits of the owner whom the refusal names.
+    /// The claims that a refused request may have meant, each with the command that ends it.
     private static func releasesByID(_ refusal: Refusal, _ state: ClusterState) -> String? {
-        guard refusal.code == .wrongPermit, let node = refusal.nodes.first else { return nil }
-        let commands = (state.nodes[node]?.permits?.all ?? [])
-            .filter { refusal == .anothersPermit(node, 1, $0.interval.principal.text) }
-            .map { "`\(PermitWords(of: node).release($0, of: state.id))`" }
-        return commands.isEmpty ? nil : "for that, run " + commands.joined(separator: " or ")
+        guard [.wrongPermit, .nameTaken, .unclearClaim].contains(refusal.code) else { return nil }
+        let lines = state.claims(on: refusal.nodes.first).prefix(8).map { live in
+            "`\(CommandText(ending: live, of: state.id))` ends the claim of \(live.claim.label)"
+        }
+        return lines.isEmpty ? nil : "once that work is over, " + lines.joined(separator: ", and ")
     }
 
     /// What to do with a member that has another disk with data. Only a request clears such a disk, and
@@ -75,7 +75,7 @@ extension Messages {
         if case .remove(let node) = action { leaving = node }
         if case .replace(let node, let other) = action, other != node { leaving = node }
         // The answer to a request for a permit names the groups that it affects.
-        if case .hold(let node, _) = action, case let own = state.protectedGroups(on: node),
+        if case .hold(let node, _) = action.unnamed, case let own = state.protectedGroups(on: node),
             !own.isEmpty
         {
             return "\(node.text): these protected groups have a copy there: \(own.named)"

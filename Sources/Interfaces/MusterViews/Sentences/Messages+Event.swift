@@ -42,7 +42,8 @@ extension Messages {
         case .forgotten: "the cluster is forgotten; only its history remains"
         case .blinded(let blindness): "the manager may be cut off: \(words(blindness))"
         case .sighted: "the manager is not cut off; full removal delays start again"
-        case .paused(let interval): "automation is paused \(words(interval))"
+        case .paused(let claim): "automation is paused \(words(claim))"
+        case .pauseEnded(let id, let why): "the pause \(id.text) has ended: \(words(why))"
         case .resumed(.request): "the pause of automation has ended on request"
         case .resumed(let why): "the pause of automation has ended: \(words(why))"
         }
@@ -85,7 +86,7 @@ extension Messages {
         case .removed(let node, _, let reason): "\(node.text) was removed (\(reason.rawValue))"
         case .syncChanged(let node, let group, let status):
             "the copy of \(group.text) on \(node.text): \(sync(status))"
-        case .held(let node, let interval): "\(node.text) is held \(words(interval))"
+        case .held(let node, let claim): "\(node.text) is held \(words(claim))"
         case .stopAllowed(let node, _, let grant): PermitWords(of: node).sentence(grant)
         case .wentAway(let node): "the server of \(node.text) has stopped, as its hold allows"
         case .copiesMissed(let node, let disks): CopyWords.missing(disks, of: node)
@@ -94,6 +95,8 @@ extension Messages {
             "the losses that were accepted for \(node.text) do not cover a later removal"
         case .serverSeen(let node, _): "the server of \(node.text) runs"
         case .permitChanged(let node, let new, let why): PermitWords(of: node).sentence(new, why)
+        case .holdEnded(let node, let id, let why):
+            "the hold \(id.text) of \(node.text) has ended: \(words(why))"
         case .released(let node, let why, let permit): words(why, of: node, permit)
         case .forgotten(let node): "\(node.text) is forgotten"
         case .drained(let node, let principal, _):
@@ -284,9 +287,9 @@ extension Messages {
         proofs.compactMap(\.warning).map { "; " + $0 }.joined()
     }
 
-    private static func words(_ interval: Interval) -> String {
-        "until \(moment(interval.until)) by \(interval.principal.text)"
-            + (interval.reason.isEmpty ? "" : ": \(interval.reason)")
+    private static func words(_ claim: Claim) -> String {
+        "until \(moment(claim.until)) by \(claim.owner)" + (claim.name.map { " for \($0)" } ?? "")
+            + (claim.reason.isEmpty ? "" : ": \(claim.reason)")
     }
 
     /// Why a hold, a permit or a pause has ended.

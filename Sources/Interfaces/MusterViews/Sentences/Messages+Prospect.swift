@@ -23,7 +23,9 @@ extension Event {
     /// Whether automation may do more after this event than before.
     package var releasesAutomation: Bool {
         switch self {
-        case .cluster(.policyConfigured), .cluster(.resumed), .node(.released): true
+        case .cluster(.policyConfigured), .cluster(.resumed), .cluster(.pauseEnded),
+            .node(.released), .node(.holdEnded):
+            true
         default: false
         }
     }

@@ -70,7 +70,8 @@ extension Messages {
             "a freeze ends when enough nodes were heard for a whole lease; then full removal "
                 + "delays start again" + values.of(\.lease)
         case .paused: "during a pause automation only observes; requests still work"
-        case .resumed(.expired): expiryRule
+        case .resumed(.expired), .pauseEnded(_, .expired): expiryRule
+        case .pauseEnded: nil
         case .blinded: words(.blindness, values)
         case .sighted:
             "removals are possible again after a whole lease without signs that the manager is cut "
@@ -113,7 +114,8 @@ extension Messages {
         case .released(_, .back, _): "a hold until back ends when the node has caught up again"
         case .released(_, .diskLost, _):
             "a hold until back does not delay the repair of a lost disk"
-        case .released(_, .expired, _): expiryRule
+        case .released(_, .expired, _), .holdEnded(_, _, .expired): expiryRule
+        case .holdEnded: nil
         case .matchNoted:
             "Muster records the last known log entry of a silent node; if the node comes back with "
                 + "fewer entries, it must not vote"

@@ -14,8 +14,8 @@ package struct PermitWords {
         guard let grant else { return "\(node.text) may stop; its hold ends when it is back" }
         let permit = grant.permit
         var parts = [
-            "\(node.text) may stop: \(permit.interval.principal.text) has the permit \(permit.id.text), "
-                + "which ends \(ending(of: permit)), or at \(Messages.moment(permit.interval.until))"
+            "\(node.text) may stop: \(permit.claim.owner) has the permit \(permit.id.text), "
+                + "which ends \(ending(of: permit)), or at \(Messages.moment(permit.claim.until))"
         ]
         if grant.unchecked == PermitGrant.recordedAgain {
             return (parts + [PermitGrant.recordedAgain]).joined(separator: "; ")
@@ -48,10 +48,10 @@ package struct PermitWords {
         let settling = Messages.length(permit.finish?.settling ?? .zero)
         return switch why {
         case .finished:
-            "\(permit.interval.principal.text) has finished the work on \(node.text); \(name) ends "
+            "\(permit.claim.principal.text) has finished the work on \(node.text); \(name) ends "
                 + ending(of: permit)
         case .extended:
-            "\(name) of \(node.text) lasts until \(Messages.moment(permit.interval.until))"
+            "\(name) of \(node.text) lasts until \(Messages.moment(permit.claim.until))"
         case .steady: "\(node.text) is healthy; \(name) ends if it stays so for \(settling)"
         case .unsteady:
             "\(node.text) is away or about to shut down; the \(settling) of \(name) begin again"
@@ -64,14 +64,14 @@ package struct PermitWords {
 
     /// Whose a standing permit is, and what it waits for.
     package func standing(_ permit: Permit) -> String {
-        let (owner, reason) = (permit.interval.principal.text, permit.interval.reason)
-        return "the permit \(permit.id.text) of \(owner)" + (reason.isEmpty ? "" : " (\(reason))")
-            + " ends \(ending(of: permit)), or at \(Messages.moment(permit.interval.until))"
+        "the permit \(permit.id.text) of \(permit.claim.label)"
+            + " ends \(ending(of: permit)), or at \(Messages.moment(permit.claim.until))"
     }
 
     /// The command with which the owner says that the work is done.
     func finish(_ permit: Permit, of cluster: ClusterID?) -> CommandText {
-        command("finish", permit, of: cluster)
+        guard let name = permit.claim.name else { return command("finish", permit, of: cluster) }
+        return CommandText("finish", node.text, options: ["--name", name.text], of: cluster)
     }
 
     /// The command with which anybody ends the permit.
@@ -117,12 +117,8 @@ extension Messages {
     static func holds(behind refusal: Refusal, _ state: ClusterState) -> String? {
         let permits = heldVoters(behind: refusal, state).flatMap { node -> [String] in
             guard let known = state.nodes[node] else { return [] }
-            let hold = known.ordinaryHold.map {
-                "\($0.principal.text) holds it until \(moment($0.until))"
-                    + ($0.reason.isEmpty ? "" : " (\($0.reason))")
-            }
             let causes =
-                (hold.map { [$0] } ?? [])
+                known.ordinaryHolds.all.map { "\($0.label) holds it until \(moment($0.until))" }
                 + (known.permits?.all ?? []).map(PermitWords(of: node).standing)
             return causes.map { "\(node.text) counts as away: \($0)" }
         }

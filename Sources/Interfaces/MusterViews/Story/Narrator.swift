@@ -48,7 +48,7 @@ struct Narrator {
         case .frozen where open.contains(.conflict(node)): return []
         case .frozen(let silent) where silent.contains(node):
             return [.origin, .opens(.silence(node)), verbatim(.cluster(event))]
-        case .frozen, .thawed, .blinded, .sighted, .paused, .resumed:
+        case .frozen, .thawed, .blinded, .sighted, .paused, .resumed, .pauseEnded:
             return open.contains(.removalDelay(node)) ? [verbatim(.cluster(event))] : []
         case .policyConfigured where open.contains(.removalDelay(node)):
             return [.says("\(person) changed the policy")]

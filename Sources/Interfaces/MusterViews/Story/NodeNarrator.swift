@@ -34,10 +34,11 @@ struct NodeNarrator {
                 .origin, .opens(.drain(node)),
                 .says("\(person.text) began to drain \(node)" + context.givenReason),
             ]
-        case .held(let node, let interval): held(node, interval, "put \(node) on hold", permit: nil)
+        case .held(let node, let claim): held(node, claim, "put \(node) on hold", permit: claim.id)
+        case .holdEnded(let node, let id, _): [.closes(.hold(node, permit: id)), verbatim]
         case .stopAllowed(let node, _, let grant?):
             held(
-                node, grant.permit.interval, "got a permit to stop \(node)", permit: grant.permit.id
+                node, grant.permit.claim, "got a permit to stop \(node)", permit: grant.permit.id
             )
         case .permitChanged(_, _, let why): why == .finished || why == .extended ? [verbatim] : []
         case .wentAway(let node):
@@ -179,13 +180,15 @@ struct NodeNarrator {
         ]
     }
 
-    private func held(_ node: NodeID, _ interval: Interval, _ deed: String, permit: RequestID?)
+    private func held(_ node: NodeID, _ claim: Claim, _ deed: String, permit: RequestID?)
         -> [Happening]
     {
-        let sentence = "\(interval.principal.text) \(deed) until \(Messages.moment(interval.until))"
+        let sentence =
+            "\(claim.owner) \(deed) until \(Messages.moment(claim.until))"
+            + (claim.name.map { " for \($0)" } ?? "")
         return [
             .origin, .opens(.hold(node, permit: permit)),
-            .says(sentence + Narrator.quoted(interval.reason)),
+            .says(sentence + Narrator.quoted(claim.reason)),
         ]
     }
 

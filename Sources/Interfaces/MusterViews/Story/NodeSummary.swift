@@ -123,7 +123,7 @@ package struct NodeSummary {
     private var hold: String? {
         guard let known = state.nodes[name], let hold = known.hold else { return nil }
         let deed = hold == known.ordinaryHold ? "holds it" : "has a permit to stop it"
-        return "\(hold.principal.text) \(deed) until \(Messages.moment(hold.until))"
+        return "\(hold.owner) \(deed) until \(Messages.moment(hold.until))"
     }
 
     private var drain: String? {

@@ -95,7 +95,7 @@ struct StoryScope {
             moves[group] = nil
             groupsBeingBalanced.remove(group)
         case .node(.held(let node, _)), .node(.stopAllowed(let node, _, _)): held.insert(node)
-        case .node(.released(let node, _, _)): held.remove(node)
+        case .node(.released(let node, _, _)), .node(.holdEnded(let node, _, _)): held.remove(node)
         case .cluster(.frozen): isFrozen = true
         case .cluster(.thawed): isFrozen = false
         case .request(.waits(let waiting)): waitingRequests[waiting.request.id] = waiting.request

@@ -108,6 +108,7 @@ extension Request.Action {
     fileprivate var canMoveReplicas: Bool {
         switch self {
         case .configure, .remove, .drain, .release, .move, .place, .approve, .resume: true
+        case .named(_, let action): action.canMoveReplicas
         case .add, .promote, .demote, .transfer, .replace, .cancel, .cancelMove, .extend, .hold,
             .holdUntilBack, .holdUntilFinished, .finish,
             .pause, .retry,

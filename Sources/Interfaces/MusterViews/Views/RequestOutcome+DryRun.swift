@@ -60,7 +60,7 @@ extension RequestOutcome {
 
     private func findObstacle(in state: ClusterState, _ evidence: Evidence) -> String? {
         let changes = changes(in: state)
-        switch request.action {
+        switch request.action.unnamed {
         case .add(let node, _, _, _) where changes.isEmpty && !isIdle:
             return JoinObstacle(ofAdmitted: node, in: state)?.sentence
         case .add, .replace, .approve, .retry:

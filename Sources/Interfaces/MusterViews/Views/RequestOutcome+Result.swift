@@ -135,7 +135,7 @@ extension RequestOutcome {
     /// for another owner.
     private var claimedOwner: Principal? {
         switch request.action {
-        case .holdUntilBack, .holdUntilFinished:
+        case .holdUntilBack, .holdUntilFinished, .named:
             guard let sender = request.sender, !sender.isAuthenticated else { return nil }
             return sender.account == request.principal.text ? nil : request.principal
         default: return nil

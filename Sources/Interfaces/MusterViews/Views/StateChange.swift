@@ -164,8 +164,8 @@ private struct StateProperties {
         }
     }
 
-    private static func text(_ interval: Interval) -> String {
-        "until \(Messages.moment(interval.until)), asked by \(interval.principal.text)"
+    private static func text(_ claim: Claim) -> String {
+        "until \(Messages.moment(claim.until)), asked by \(claim.principal.text)"
     }
 
     private func text(_ step: Step) -> String {

@@ -192,7 +192,7 @@ private struct WhySearch {
                 case .removal(.cancelled(node, _)), .node(.removed(node, _, _)): isPending = false
                 case .cluster(.calmed), .cluster(.thawed), .cluster(.timeGap), .cluster(.frozen),
                     .cluster(.blinded), .cluster(.sighted), .cluster(.paused),
-                    .cluster(.resumed):
+                    .cluster(.resumed), .cluster(.pauseEnded):
                     if isPending { found.insert(entry.sequence) }
                 default: continue
                 }

@@ -14,7 +14,7 @@ struct CommandRequester: Requester {
     /// A server runs a request only for the owner of a token.
     var isAuthenticated: Bool { isInServer }
     var credential: String? { SharedLog.credential }
-    var session: UInt32? { isInServer ? nil : UInt32(exactly: getsid(0)) }
+    var isInShell: Bool { !isInServer }
 
     private var isInServer: Bool { SharedLog.current != nil }
 

@@ -15,23 +15,15 @@ extension RequestCommands {
             majority of other healthy voters. A hold ends automatically. Requests to change a held \
             node need --held.
 
-            With --until-back or --until-finished, you ask for a permit to stop the node. Exit code \
-            0 means that the node may stop, now or at any time until the permit ends. The proof uses \
-            only reports that are newer than the request, and the engine's own check must agree. \
-            Muster moves the node's leaderships away. This needs no policy.
-
-            A permit --until-back is for one stop, and ends when the node has caught up after it. \
-            If your work may restart the node more than once, use --until-finished, and end \
-            it with the command finish. Both expire after --for.
+            A hold with --name ends only by that name, its id or its time. To stop a node, ask for a \
+            `permit` instead. --until-back and --until-finished ask for a permit without a name.
             """,
         examples: [
-            .init("hold n3 --for 30m --reason \"new disk\"", "protect n3 for half an hour"),
-            .init("hold n3 --until-back --wait", "wait until n3 may restart"),
-            .init("hold n3 --until-finished --wait", "the same for work with several restarts"),
+            .init("hold n3 --name new-disk --for 30m", "protect n3 for half an hour"),
             .init("hold n3 --dry-run", "check whether the groups work without n3"),
         ],
         options: [
-            lasting, RequestOptions.untilBack, RequestOptions.untilFinished,
+            RequestOptions.name, lasting, RequestOptions.untilBack, RequestOptions.untilFinished,
             RequestOptions.wait,
             RequestOptions.protected, RequestOptions.riskGroup, RequestOptions.alreadyDown,
         ]
@@ -52,6 +44,11 @@ extension RequestCommands {
         if call.flag("no-wait") {
             throw CommandError.usage("--\(ending) needs the answer", advice: "omit --no-wait")
         }
+        if ending == RequestOptions.untilBack.name {
+            call.context.note(
+                "warning: any restart of the server ends this permit, also one that is not yours; the command `permit` is safe from that"
+            )
+        }
         return try nodes(call).map {
             ending == RequestOptions.untilBack.name
                 ? .holdUntilBack(node: $0, lasting: length(call))
@@ -59,22 +56,49 @@ extension RequestCommands {
         }
     }
 
+    static let permit = command(
+        "permit", "ask whether a node may stop, and reserve that for a piece of work",
+        discussion: """
+            Exit code 0 means that the node may stop, any number of times, until you run `finish` \
+            with the same name or --for has passed. The proof uses only reports that are newer \
+            than the request, and the engine's own check must agree. This needs no policy.
+
+            Asking again under the same name renews the permit, and never shortens it.
+            """,
+        examples: [.init("permit n3 --name ticket-4711 --wait", "wait until n3 may stop")],
+        options: [
+            RequestOptions.name, lasting, RequestOptions.wait, RequestOptions.protected,
+            RequestOptions.riskGroup, RequestOptions.alreadyDown,
+        ]
+    ) { call in
+        if call.text(RequestOptions.name.name) == nil {
+            throw CommandError.usage(
+                "--name is missing",
+                advice: "name this piece of work, for example --name ticket-4711")
+        }
+        if call.flag("no-wait") {
+            throw CommandError.usage("a permit needs the answer", advice: "omit --no-wait")
+        }
+        return try nodes(call).map { .holdUntilFinished(node: $0, lasting: length(call)) }
+    }
+
     static let finish = command(
         "finish", "say that your work on a node is finished, and wait until it is healthy",
         discussion: """
-            This ends the permit that you got with hold, but not at once. The node must first be seen \
+            This ends your permit, but not at once. The node must first be seen \
             healthy, and stay so for --settle without a restart. A shutdown that systemd has \
             scheduled is waited for, too. Exit code 0 means that the permit has ended in this way.
 
-            Only the owner of a permit can finish it. If you have several permits of the node, name \
-            one with --permit. Its id is the id of the request that got it.
+            Only the owner of a permit can finish it. Give its --name, or its id with --permit.
             """,
         examples: [
-            .init("finish n3", "wait until n3 has been healthy for 30 seconds"),
-            .init("finish n3 --reboots", "also wait until its machine has booted again"),
+            .init("finish n3 --name ticket-4711", "wait until n3 has been healthy for 30 seconds"),
+            .init(
+                "finish n3 --name kernel --reboots", "also wait until its machine has booted again"),
         ],
         options: [
-            RequestOptions.permit, RequestOptions.settle, RequestOptions.reboots,
+            RequestOptions.name, RequestOptions.permit, RequestOptions.settle,
+            RequestOptions.reboots,
             CommandOption(
                 "timeout", value: "TIME", .duration, "the maximum waiting time", default: "1h"),
         ]
@@ -88,16 +112,17 @@ extension RequestCommands {
     static let release = command(
         "release", "end the hold and the permits of a node, or use it for replicas again",
         discussion: """
-            Without --permit, this ends the hold and the drain of the node, and your own permits. If \
-            there are none of these, it ends the permits of other people. Muster then lets other nodes \
-            stop, so make sure that nobody is still going to stop this one. If you may mean a hold or \
-            a permit that has already ended, the command refuses, and asks for --permit.
+            With --name, this ends your claims of that name at once. --claim ends anybody's claim. Muster \
+            then lets other nodes stop, so make sure that nobody is still going to stop this one.
+
+            Without either, it ends the drain of the node, and your claims without a name. If you have \
+            none, it ends those of the only other owner. If it is unclear what you mean, it lists the claims.
             """,
         examples: [
-            .init("release n3 --reason done", "end the hold of n3, and your permits for it"),
-            .init("release n3 --permit r-5f0c2d1e9a7b4c36", "end only this permit"),
+            .init("release n3 --name ticket-4711", "give that work up"),
+            .init("release n3 --claim r-5f0c2d1e9a7b4c36", "end the claim of a colleague"),
         ],
-        options: [RequestOptions.permit]
+        options: [RequestOptions.name, RequestOptions.claim, RequestOptions.permit]
     ) { call in try nodes(call).map { .release(node: $0) } }
 
     static let pause = command(
@@ -111,16 +136,16 @@ extension RequestCommands {
                 "pause --for 2h --reason \"data centre move\"",
                 "pause automatic changes for two hours")
         ],
-        arguments: [], options: [lasting]
+        arguments: [], options: [RequestOptions.name, lasting]
     ) { call in [.pause(lasting: length(call))] }
 
     static let resume = command(
         "resume", "resume the automatic changes of a cluster",
         examples: [.init("resume --reason \"move done\"", "resume automatic changes")],
-        arguments: []
+        arguments: [], options: [RequestOptions.name, RequestOptions.claim]
     ) { _ in [.resume] }
 
     private static func length(_ call: Invocation) -> Duration {
-        call.duration(lasting.name) ?? Interval.lengthDefault
+        call.duration(lasting.name) ?? Claim.lengthDefault
     }
 }

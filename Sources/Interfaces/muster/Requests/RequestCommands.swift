@@ -10,7 +10,8 @@ import MusterViews
 /// The commands that send a request to the managers.
 enum RequestCommands {
     static let all = [
-        configure, add, remove, replace, promote, demote, transfer, cancel, extend, hold, finish,
+        configure, add, remove, replace, promote, demote, transfer, cancel, extend, hold, permit,
+        finish,
         release,
         drain, move, place, pause, resume, retry, approve, adopt, forget, readdress,
     ]

@@ -51,6 +51,11 @@ enum RequestOptions {
 
     static let permit = CommandOption(
         "permit", value: "ID", .text, "only this permit of the node; `muster status` lists them")
+    static let name = CommandOption(
+        "name", value: "NAME", .text,
+        "the name of this piece of work, such as a ticket; other work needs another name")
+    static let claim = CommandOption(
+        "claim", value: "ID", .text, "the id of anybody's claim; `muster status` lists them")
     static let settle = CommandOption(
         "settle", value: "TIME", .duration,
         "how long the node must stay healthy after the work", default: "30s")
@@ -118,10 +123,28 @@ enum RequestOptions {
             validFor: call.duration("valid-for") ?? Request.validityDefault,
             onlyAt: call.count(option: "if-version"),
             overrides: overrides.map(\.override),
-            action: action)
+            action: try named(action, call))
         request.riskedGroups = risked
         if given.contains(permit.name) { request.permit = try call.name(option: permit.name) }
+        if given.contains(claim.name) {
+            request.permit = try call.name(option: claim.name) ?? request.permit
+        }
+        if request.permit != nil, request.action.claimName != nil {
+            throw CommandError.usage("give the name of a claim or its id, but not both")
+        }
         return request
+    }
+
+    private static func named(_ action: Request.Action, _ call: Invocation) throws -> Request.Action
+    {
+        guard call.command.options.contains(where: { $0.name == name.name }),
+            let text = call.text(name.name)
+        else { return action }
+        if case .holdUntilBack = action {
+            throw CommandError.usage(
+                "--until-back takes no name", advice: "use the commands `permit` and `finish`")
+        }
+        return .named(try call.name(text, "--name"), action)
     }
 
     /// The value of `--as`, or else the user.

@@ -16,9 +16,13 @@ struct CredentialRow: ResultObject {
 
     static let form = ResultForm<CredentialRow>([
         .init("id", "the id, as the journal names it") { $0.grant.id },
-        .init("role", "node, observer, reader or operator") { $0.grant.owner.role.rawValue },
+        .init("role", "node, machine, observer, reader or operator") {
+            $0.grant.owner.role.rawValue
+        },
         .init("name", "the name of its holder") { $0.grant.owner.name.text },
-        .init("cluster", "the cluster of a node or an observer") { $0.grant.owner.cluster },
+        .init("cluster", "the cluster of a node, a machine or an observer") {
+            $0.grant.owner.cluster
+        },
         .init("certificate", "the common name of its certificate; absent for a token") {
             $0.grant.certificateName
         },

@@ -32,6 +32,10 @@ enum TokenCommands {
         options: [
             role(.node, "for this node: it publishes as itself, and reads its commands"),
             role(.observer, "for an observer: it reports the nodes of its cluster as up or down"),
+            role(
+                .machine,
+                "for the machine of this node: it reads the log, and asks only for that node's permits"
+            ),
             role(.reader, "for somebody who reads everything"),
             role(.operator, "for somebody who reads everything, and requests changes"),
             CommonOptions.cluster,
@@ -138,7 +142,8 @@ enum TokenCommands {
         let roles = CredentialOwner.Role.allCases.filter { call.text($0.rawValue) != nil }
         guard roles.count == 1, let name: Principal = try call.name(option: roles[0].rawValue)
         else {
-            throw CommandError.usage("give one of --node, --observer, --reader and --operator")
+            throw CommandError.usage(
+                "give one of --node, --machine, --observer, --reader and --operator")
         }
         if roles[0].isOfCluster {
             return CredentialOwner(roles[0], name, of: try await cluster(call))

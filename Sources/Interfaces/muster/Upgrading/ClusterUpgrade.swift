@@ -92,7 +92,7 @@ struct ClusterUpgrade {
         guard begun.isEmpty || begun.contains(node) else { return .notStarted(node) }
         try check(node, look)
         let outcome = RequestOutcome.dryRun(
-            journal.request(.holdUntilFinished(node: node, lasting: limits.permit)), look.state,
+            journal.requestForPermit(of: node, lasting: limits.permit), look.state,
             look.evidence ?? Evidence(), at: max(look.healthTime, look.state.at),
             namesCluster: false)
         if outcome.isRefusedForGood { throw Obstacle(outcome.sentence) }
@@ -102,8 +102,8 @@ struct ClusterUpgrade {
     /// - Throws: an `Obstacle` if somebody else holds the node, or if `status` would not end with 0.
     private func check(_ node: NodeID, _ look: ClusterSnapshot) throws {
         let holds = look.state.nodes[node]?.holds ?? []
-        if let hold = holds.first(where: { $0.reason != journal.reason }) {
-            throw Obstacle("is held by \(hold.principal.text): \(hold.reason)")
+        if let hold = holds.first(where: { !journal.isOfUpgrade($0) }) {
+            throw Obstacle("is held by \(hold.label)")
         }
         // An earlier run has stopped here, so the node may be the problem that the program mends.
         guard holds.isEmpty else { return }

@@ -23,9 +23,10 @@ final class NodeRestart {
         let step: Duration
         let settling: Duration
         let needsBoot: Bool
+        let needsRestart: Bool
 
         var permit: Duration {
-            min(step * 2 + settling + NodeRestart.endLimit * 2, Interval.lengthMax)
+            min(step * 2 + settling + NodeRestart.endLimit * 2, Claim.lengthMax)
         }
     }
 
@@ -73,12 +74,12 @@ final class NodeRestart {
     private func restart(by program: UpgradeProgram, with permit: RequestID) async throws {
         let state = try await journal.state()
         _ = try standing(permit, state)
-        say("\(program.path) restarts the node")
+        say("\(program.path) works on the node")
         try await program.run(node, state, journal.call, limit: limits.step, tether: tether) {
             // The permit also stands while the log cannot be read.
             if let state = try? await journal.state() { _ = try standing(permit, state) }
         }
-        try await waitForStop(permit)
+        if limits.needsRestart { try await waitForStop(permit) }
         try await finish(permit)
     }
 
@@ -90,7 +91,7 @@ final class NodeRestart {
             // An earlier version of this command has held the node.
             try await journal.ask(.release(node: node))
         }
-        let request = journal.request(.holdUntilFinished(node: node, lasting: limits.permit))
+        let request = journal.requestForPermit(of: node, lasting: limits.permit)
         tether?.note(request.id, of: node)
         let run = RequestRun(call: journal.call, request: request, limit: request.validFor)
         let outcome = try await PatientPermitRequest(
@@ -123,7 +124,7 @@ final class NodeRestart {
             if .now >= end {
                 let machine = open.sender.map { " on \($0.machine)" } ?? ""
                 throw Obstacle(
-                    "a run of this upgrade by \(open.interval.principal.text)\(machine) may still work "
+                    "a run of this upgrade by \(open.claim.principal.text)\(machine) may still work "
                         + "on it. If you have made sure that this run and its program have ended, run "
                         + "`\(PermitWords(of: node).release(open, of: state.id))`")
             }
@@ -158,7 +159,9 @@ final class NodeRestart {
             // A server that was down at the grant has no stop, and only has to start.
             if permit.lastStop != nil || isAway || wasDown || limits.needsBoot { return }
             if .now >= end {
-                throw Obstacle("has not restarted within \(Messages.length(patience))")
+                throw Obstacle(
+                    "has not restarted within \(Messages.length(patience)); for work without a restart, add --no-restart"
+                )
             }
             try await Task.sleep(for: .milliseconds(500))
         }

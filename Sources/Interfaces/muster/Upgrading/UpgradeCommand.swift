@@ -38,6 +38,9 @@ enum UpgradeCommand {
             RequestOptions.settle, RequestOptions.reboots, CommonOptions.principal,
             RequestOptions.protected, RequestOptions.riskGroup,
             CommandOption(
+                flag: "no-restart",
+                summary: "the work need not restart the server, such as a defragmentation"),
+            CommandOption(
                 "timeout", value: "TIME", .duration,
                 "the time limit for the work on one node, and again for its return; at most 24h",
                 default: "30m"),
@@ -62,7 +65,8 @@ enum UpgradeCommand {
         let limits = NodeRestart.Limits(
             step: call.duration("timeout") ?? .seconds(1800),
             settling: try RequestOptions.settling(call),
-            needsBoot: call.flag(RequestOptions.reboots.name))
+            needsBoot: call.flag(RequestOptions.reboots.name),
+            needsRestart: !call.flag("no-restart"))
         let journal = UpgradeJournal(
             call: call, id: id, principal: try RequestOptions.principal(call))
         if let ended = call.context.environment[Tether.variable]?.split(separator: "/"),

@@ -9,19 +9,36 @@ import MusterViews
 
 /// The requests of one upgrade, and what the journal says about them.
 ///
-/// Its permits have the name of the upgrade as their reason. A node is done when the request with the id
+/// The permits of each run have the name `upgrade-ID@RUN`. A node is done when the request with the id
 /// `upgrade-ID-NODE-done` has completed.
 struct UpgradeJournal {
     let call: Invocation
     let id: RequestID
     let principal: Principal
 
+    private let run = UInt32.random(in: 0 ... .max)
+
     var reason: String { "upgrade \(id.text)" }
 
     /// The permits that runs of this upgrade have for the node, the oldest first.
     func permits(of node: NodeID, _ state: ClusterState) -> [Permit] {
-        (state.nodes[node]?.permits?.all ?? []).filter { $0.interval.reason == reason }
+        (state.nodes[node]?.permits?.all ?? []).filter { isOfUpgrade($0.claim) }
     }
+
+    /// Earlier versions of the command give their claims no name.
+    func isOfUpgrade(_ claim: Claim) -> Bool {
+        claim.name?.text.hasPrefix(namePrefix) ?? (claim.reason == reason)
+    }
+
+    /// The request for this run's permit.
+    func requestForPermit(of node: NodeID, lasting: Duration) -> Request {
+        request(
+            .named(
+                RequestID(unchecked: "\(namePrefix)\(run)"),
+                .holdUntilFinished(node: node, lasting: lasting)))
+    }
+
+    private var namePrefix: String { "upgrade-\(id.text)@" }
 
     func isDone(_ node: NodeID, _ state: ClusterState) -> Bool {
         outcome(of: doneRequest(node, state), state) == .completed

@@ -5,15 +5,17 @@ package import MusterWire
 package struct CredentialOwner: Hashable, Sendable, CustomStringConvertible {
     package private(set) var role: Role
     package private(set) var name: Principal
-    /// The cluster of a node or an observer; nil for the other roles.
+    /// Nil for a reader or an operator.
     package private(set) var cluster: ClusterID?
 
     /// What somebody may do. docs/guides/https-reference.md has the table.
     package enum Role: String, CaseIterable, Sendable {
-        case node, observer, reader, `operator`
+        case node, observer, reader, `operator`, machine
 
-        /// Whether it is limited to one cluster. The others read everything.
-        package var isOfCluster: Bool { self == .node || self == .observer }
+        /// Whether it writes only about one cluster.
+        package var isOfCluster: Bool { self != .reader && self != .operator }
+        /// Whether it reads all records. Whoever sends a request needs them for the answer.
+        package var readsEverything: Bool { self != .node && self != .observer }
     }
 
     package init(_ role: Role, _ name: Principal, of cluster: ClusterID? = nil) {

@@ -74,7 +74,7 @@ extension Advice {
         case .configure, .adopt, .release, .resume: true
         case .add, .remove, .cancel, .promote, .demote, .transfer, .replace, .extend, .hold,
             .pause, .retry, .approve, .forget, .drain, .move, .cancelMove, .place, .holdUntilBack,
-            .holdUntilFinished, .finish, .readdress:
+            .holdUntilFinished, .finish, .readdress, .named:
             false
         }
     }

@@ -126,10 +126,10 @@ struct ClusterInvariants {
             violations.expect(
                 !isDuplicate, "two proposals of \(proposal.rule) for \(proposal.node)")
         }
-        for interval in (cluster.pause.map { [$0] } ?? []) + cluster.nodes.values.flatMap(\.holds) {
-            let length = interval.until - interval.since
+        for claim in cluster.pauses.all + cluster.nodes.values.flatMap(\.holds) {
+            let length = claim.until - claim.since
             violations.expect(
-                length > .zero && length <= Interval.lengthMax && interval.since <= cluster.at,
+                length > .zero && length <= Claim.lengthMax && claim.since <= cluster.at,
                 "held or paused for \(length.milliseconds) ms")
         }
         for (node, state) in cluster.nodes {

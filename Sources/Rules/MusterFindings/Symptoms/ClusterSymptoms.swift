@@ -14,7 +14,7 @@ package enum ClusterCondition: Sendable {
     case blind(Refusal)
     case noNodeIsUp
     case noServer
-    case paused(Interval)
+    case paused(Claim)
     case proposals(first: Proposal, others: Int)
     /// A manager should have noticed a silent node at least this long ago.
     case decisionOverdue(by: Duration)
@@ -60,7 +60,8 @@ struct ClusterSymptoms {
             state.hasNoServer || state.hasNoRaftGroup
             ? Symptom(.noServer, .cluster(.noServer), .notice) : nil
         return symptomsOfPlacement
-            + [symptomOfPause, noServer ?? symptomOfWaitingProposals, symptomOfOverdueDecision]
+            + symptomsOfPauses
+            + [noServer ?? symptomOfWaitingProposals, symptomOfOverdueDecision]
             .compactMap(\.self)
             + symptomsOfSharedAddresses
     }
@@ -86,11 +87,11 @@ struct ClusterSymptoms {
         return avoided + SpaceSymptoms(state: state, placement: placement).symptoms
     }
 
-    private var symptomOfPause: Symptom? {
-        guard let pause = state.pause, examined.now < pause.until else { return nil }
-        return Symptom(.paused, .cluster(.paused(pause)), .notice).advising([
-            Advice(.resume, to: "end the pause")
-        ])
+    private var symptomsOfPauses: [Symptom] {
+        state.pauses.live(at: examined.now).map { pause in
+            Symptom(.paused, .cluster(.paused(pause)), .notice).advising(
+                pause.id == nil ? [Advice(.resume, to: "end the pause")] : [])
+        }
     }
 
     private var symptomOfWaitingProposals: Symptom? {

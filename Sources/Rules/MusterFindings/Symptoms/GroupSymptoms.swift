@@ -238,7 +238,7 @@ struct GroupSymptoms {
             }
             .filter(examined.wouldBeAccepted)
         let permitted = health.healthy.filter { node in
-            (state.nodes[node]?.permits?.all ?? []).contains { examined.now < $0.interval.until }
+            (state.nodes[node]?.permits?.all ?? []).contains { examined.now < $0.claim.until }
         }
         let condition = GroupCondition.unhealthyVoters(
             health, withoutAgent: removal.isEmpty ? withoutAgent : nil,

@@ -10,7 +10,7 @@ package enum ListCondition: Sendable {
     case noData
     case outage(members: Int)
     case down(PendingRemoval?)
-    case held(Interval)
+    case held(Claim)
     /// A member needs a new copy.
     case unsynced
     case leaveBlocked(Refusal)
@@ -75,7 +75,7 @@ struct ListSymptoms {
             found.append(Symptom(code, .list(condition), severity, nodes: [name], since: since))
         }
 
-        if let hold = node.hold, examined.now < hold.until {
+        for hold in node.ordinaryHolds.live(at: examined.now) {
             add(.held, .held(hold), .notice, since: hold.since)
         }
         if listing.isMember, node.liveness == .down, !state.hasOutage {

@@ -48,7 +48,7 @@ package enum NodeCondition: Sendable {
     case removedByOthers
     /// It was removed, and has started with the data of this other cluster since.
     case hasLeftForOtherCluster(String)
-    case held(Interval)
+    case held(Claim)
     case permitted(Permit)
 
     /// What Muster will do with a node that stays down.
@@ -438,12 +438,12 @@ struct NodeSymptoms {
     }
 
     private func symptomsOfHolds(of nodeState: NodeState) -> [Symptom] {
-        var conditions = (nodeState.permits?.all ?? []).filter { examined.now < $0.interval.until }
+        var conditions = (nodeState.permits?.all ?? []).filter { examined.now < $0.claim.until }
             .map(
                 NodeCondition.permitted)
-        if let hold = nodeState.ordinaryHold, examined.now < hold.until {
-            conditions.insert(.held(hold), at: 0)
-        }
+        conditions.insert(
+            contentsOf: nodeState.ordinaryHolds.live(at: examined.now).map(NodeCondition.held),
+            at: 0)
         return conditions.map { Symptom(.held, of: nodeState.identity.node, $0, .notice) }
     }
 }

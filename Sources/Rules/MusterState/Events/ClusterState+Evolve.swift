@@ -136,12 +136,14 @@ extension ClusterState {
         case .sighted:
             blind = nil
         case .paused(let interval):
-            pause = interval
+            pauses[interval.id] = interval
         case .resumed:
-            pause = nil
+            pauses[nil] = nil
+        case .pauseEnded(let id, _):
+            pauses[id] = nil
         case .forgotten:
             // Separate events remove the nodes and the groups.
-            (policy, engine, freeze, pause, blind) = (nil, nil, nil, nil, nil)
+            (policy, engine, freeze, pauses, blind) = (nil, nil, nil, Claims(), nil)
             (proposals, proposalsPast) = ([], [])
             (announced, seats, memberList) = (SortedMap(), Seats(), nil)
             membershipVersion = membershipVersion.next

@@ -31,7 +31,7 @@ extension ClusterState {
         case .problemsChanged, .stopAnnounced, .leaveAnnounced, .suspected, .down, .returned,
             .seenUp, .refused, .identityConflict, .conflictEnded, .logAccepted, .matchNoted,
             .syncChanged,
-            .held, .released, .joinRefused, .strayObserved, .strayEnded, .spaceObserved,
+            .held, .released, .holdEnded, .joinRefused, .strayObserved, .strayEnded, .spaceObserved,
             .inventoryChanged, .stopAllowed, .wentAway, .serverSeen, .permitChanged, .copiesMissed,
             .copiesGivenUp, .acceptedRisksEnded:
             // These events change only the state of their node, which was updated above.
@@ -71,7 +71,7 @@ extension ClusterState {
         new.trail = old.trail
         new.returned = at
         new.roleIsSet = old.roleIsSet
-        (new.ordinaryHold, new.permits) = (old.ordinaryHold, old.permits)
+        (new.ordinaryHolds, new.permits) = (old.ordinaryHolds, old.permits)
         (new.lastPermitEnd, new.plannedStop) = (old.lastPermitEnd, old.plannedStop)
         (new.isAdmitted, new.wasInDeletedGroup) = (old.isAdmitted, old.wasInDeletedGroup)
         (new.drained, new.endedHolds) = (old.drained, old.endedHolds)

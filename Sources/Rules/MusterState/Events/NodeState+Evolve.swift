@@ -39,7 +39,7 @@ extension NodeState {
         case .conflictEnded: (conflict, conflictStart) = (nil, nil)
         case .logAccepted: (regressed, refused, notes) = (nil, nil, [])
         case .matchNoted(_, _, let matches): note(matches, at: now)
-        case .held, .stopAllowed, .wentAway, .serverSeen, .permitChanged, .released:
+        case .held, .stopAllowed, .wentAway, .serverSeen, .permitChanged, .released, .holdEnded:
             applyToLegacyPermit(event, at: now)
             applyToHoldsAndPermits(event, at: now)
         case .drained: drained = drained ?? now
@@ -57,7 +57,7 @@ extension NodeState {
 
     private mutating func applyToHoldsAndPermits(_ event: NodeEvent, at now: Timestamp) {
         switch event {
-        case .held(_, let interval): ordinaryHold = interval
+        case .held(_, let claim): ordinaryHolds[claim.id] = claim
         case .stopAllowed(_, _, let grant?):
             permits = permits ?? Permits()
             permits?.grant(grant)
@@ -73,18 +73,22 @@ extension NodeState {
         case .released(_, let why, let id?):
             let end = Permit.End(at: now, why: why)
             lastPermitEnd = end
-            endedHolds.append(.init(permit: id, owner: permits?[id]?.interval.principal, end: end))
+            endedHolds.append(.init(permit: id, owner: permits?[id]?.claim.principal, end: end))
             permits?.replace(id, with: nil)
             if why != .back { permits?.noteDeparture(at: now) }
             if permits?.all.isEmpty == true { permits = nil }
         case .released(_, let why, nil):
-            let end = Permit.End(at: now, why: why)
-            endedHolds.append(.init(permit: nil, owner: ordinaryHold?.principal, end: end))
-            ordinaryHold = nil
-            permits?.noteDeparture(at: now)
+            endHold(nil, Permit.End(at: now, why: why))
             if why == .request { drained = nil }
+        case .holdEnded(_, let id, let why): endHold(id, Permit.End(at: now, why: why))
         default: break
         }
+    }
+
+    private mutating func endHold(_ id: RequestID?, _ end: Permit.End) {
+        endedHolds.append(.init(permit: nil, owner: ordinaryHolds[id]?.principal, end: end))
+        ordinaryHolds[id] = nil
+        permits?.noteDeparture(at: end.at)
     }
 
     /// Applies an event about the pending removal of this node.

@@ -6,9 +6,9 @@ extension NodeState {
     /// The event that converts a permit of an old release to the present format; nil if the node
     /// has no such permit.
     package var eventConvertingLegacyPermit: NodeEvent? {
-        guard let interval = ordinaryHold, let stop = plannedStop else { return nil }
-        let id = RequestID(unchecked: "hold-\(interval.since)")
-        var permit = Permit(id: id, interval: interval, ending: .back)
+        guard let claim = ordinaryHold, let stop = plannedStop else { return nil }
+        let id = RequestID(unchecked: "hold-\(claim.since)")
+        var permit = Permit(id: id, claim: claim, ending: .back)
         if let away = stop.awaySince {
             // The node has already been stopped, so the permit ends as soon as the node is healthy
             // again.
@@ -28,8 +28,8 @@ extension NodeState {
         case .stopAllowed(_, let start, nil):
             plannedStop = PlannedStop(identity: identity, serverStart: start)
         case .stopAllowed(_, _, let grant?):
-            if hasOldPermit && ordinaryHold != grant.permit.interval { return }
-            if hasOldPermit { ordinaryHold = nil }
+            if hasOldPermit && ordinaryHold != grant.permit.claim { return }
+            if hasOldPermit { ordinaryHolds[nil] = nil }
             plannedStop = nil
         case .held: plannedStop = nil
         case .wentAway: plannedStop?.awaySince = now

@@ -37,8 +37,8 @@ package enum EventNotation {
         case .timeGap(let from, let to, let why): "\(seconds(to - from)) \(why.rawValue)"
         case .frozen(let silent): names(silent)
         case .blinded(let why): "\(why.kind.rawValue) \(why.count) of \(why.of)"
-        case .paused(let interval): "for \(length(interval))"
-        case .resumed(let why): why.rawValue
+        case .paused(let claim): "for \(length(claim))"
+        case .resumed(let why), .pauseEnded(_, let why): why.rawValue
         default: nil
         }
     }
@@ -67,9 +67,10 @@ package enum EventNotation {
         case .inventoryChanged(let node, let inventory): "\(node) \(inventory.protected.named)"
         case .spaceObserved(let node, let space):
             "\(node) " + (space.map { "\($0.free >> 30) of \($0.total >> 30)" } ?? "-")
-        case .held(let node, let interval): "\(node) for \(length(interval))"
+        case .held(let node, let claim): "\(node) for \(length(claim))"
         case .stopAllowed(let node, _, _), .wentAway(let node), .serverSeen(let node, _): "\(node)"
         case .permitChanged(let node, let permit, let why): "\(node) \(permit.id) \(why.rawValue)"
+        case .holdEnded(let node, _, let why): "\(node) \(why.rawValue)"
         case .released(let node, let why, let permit):
             "\(node) \(why.rawValue)" + (permit.map { " \($0)" } ?? "")
         case .removed(let node, _, let reason): "\(node) \(reason.rawValue)"
@@ -188,8 +189,8 @@ package enum EventNotation {
         "\(duration.milliseconds / 1000)s"
     }
 
-    private static func length(_ interval: Interval) -> String {
-        seconds(interval.until - interval.since)
+    private static func length(_ claim: Claim) -> String {
+        seconds(claim.until - claim.since)
     }
 
     private static func names(_ nodes: [NodeID]) -> String {

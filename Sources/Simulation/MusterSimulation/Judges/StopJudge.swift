@@ -14,11 +14,12 @@ struct StopJudge {
     func judgement(ofPermit job: StoppingOperator.Job) -> Judgement {
         if world.permit(of: job) != nil { return .kept }
         let name = world.nodes[job.node].identity.node
-        if world.outages.withdrawn.contains(job.request) { return .excused(.permitWithdrawn) }
-        if isUnseen(world.outages.lastDisturbed[name] ?? World.dawn, by: job) {
-            return .excused(.permitUsedUp)
+        if !world.outages.expiredPermits.isDisjoint(with: job.requests),
+            world.state.at >= job.expiry
+        {
+            return .excused(.permitExpired)
         }
-        let text = "\(job.request) has ended before its owner's stop of \(name)"
+        let text = "\(job.name) has ended before its owner's stop of \(name)"
         return .broken(Breach(.permitsAreOwned, text))
     }
 
@@ -37,7 +38,7 @@ struct StopJudge {
         }
         if others.count >= needed { return .excused(.recentFailure) }
         let text =
-            "the stop of \(name) with \(job.request) leaves \(model.id) "
+            "the stop of \(name) with \(job.name) leaves \(model.id) "
             + "only \(others) of \(voters.count) voters"
         return Judgement(Breach(.stopsKeepQuorums, text), unless: excuse(for: job, in: model.id))
     }

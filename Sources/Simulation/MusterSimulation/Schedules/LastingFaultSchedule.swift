@@ -85,7 +85,7 @@ package struct LastingFaultSchedule {
 
     private mutating func injectFault() async throws {
         switch fault {
-        case .deadMachineWithoutSpare: world.crashNode(victimIndex)
+        case .deadMachineWithoutSpare: world.powerOff(victimIndex)
         case .deadAgent: world.crashAgent(victimIndex)
         case .stoppedServer: world.haltServers(victimIndex)
         case .partition: world.nodes[victimIndex].sides = 2
@@ -93,7 +93,7 @@ package struct LastingFaultSchedule {
             var patch = PolicyPatch()
             (patch.replacement, patch.removal, patch.placement) = (.observe, .observe, .observe)
             world.request(.configure(patch), in: .milliseconds(1))
-            world.crashNode(victimIndex)
+            world.powerOff(victimIndex)
             world.replaceDisk(victimIndex)
             try await pass(seconds: 4)
             world.startNode(victimIndex)
@@ -103,7 +103,7 @@ package struct LastingFaultSchedule {
                 identity: world.nodes[victimIndex].identity, boot: boot, copies: [])
         case .strayCluster: world.beginStray(victimIndex)
         case .foreignCluster:
-            world.crashNode(victimIndex)
+            world.powerOff(victimIndex)
             world.foundApart(victimIndex)
             world.startNode(victimIndex)
         }

@@ -40,7 +40,7 @@ package struct StagedWorld {
     // MARK: What happens around Muster
 
     /// Switches the machine off, with its server and its agent.
-    package mutating func crash(_ node: Int) { world.crashNode(node) }
+    package mutating func crash(_ node: Int) { world.powerOff(node) }
 
     /// Switches the machine on again, with the same disk.
     package mutating func start(_ node: Int) { world.startNode(node) }
@@ -72,9 +72,9 @@ package struct StagedWorld {
     /// An operator asks Muster for the permit for one restart.
     package mutating func askForPermit(of node: Int) {
         world.operators[0].job = StoppingOperator.Job(
-            request: RequestID(unchecked: "r\(world.requests)"), node: node, ending: .back,
+            name: RequestID(unchecked: "staged"), node: node,
             asked: world.now, restarts: 1)
-        world.request(.holdUntilBack(node: identity(node).node, lasting: .seconds(600)))
+        world.sendPermitRequest(0, lasting: .seconds(600))
     }
 
     /// That operator is about to stop the node.
@@ -88,7 +88,7 @@ package struct StagedWorld {
     /// Muster has permitted a stop without a proof.
     package mutating func permitStop(of node: Int, secondsAgo: Int = 0) throws {
         let job = StoppingOperator.Job(
-            request: RequestID(unchecked: "planted"), node: node, ending: .back,
+            name: RequestID(unchecked: "planted"), node: node,
             asked: world.now - .seconds(secondsAgo), restarts: 1)
         try world.demand(StopJudge(world: world).judgements(ofStop: job), about: .stops)
     }
@@ -123,7 +123,7 @@ package struct StagedWorld {
 
     /// A node dies, and the time for its repair ends before Muster has done anything.
     package mutating func neglectRepair(of node: Int) throws {
-        world.crashNode(node)
+        world.powerOff(node)
         world.options.bad.death = WorldFault(kind: .nodeCrash, victim: node, length: .zero)
         world.beginJudgingRepair()
         try world.demandRepair()

@@ -85,7 +85,7 @@ extension World {
         if nodes[index].process != nil, dice.happens(perMille: 500) {
             send(.fact(.nodeStopping(nodes[index].identity)), from: "stop", in: .milliseconds(1))
         }
-        crashNode(index)
+        powerOff(index)
         crashAgent(index)
         let earlier = nodes[index].disks.images
         copyDisk(index)

@@ -223,7 +223,7 @@ struct SimulatedPerson {
         where model.members[node] == voter && world.isNeeded(node, model.members) {
             throw world.violation(.adviceHarmsNothing, "\(group) needs the disk of \(node)")
         }
-        world.crashNode(index)
+        world.powerOff(index)
         world.crashAgent(index)
         world.replaceDisk(index)
         world.startNode(index)

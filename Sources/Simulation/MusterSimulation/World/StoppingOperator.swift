@@ -9,9 +9,11 @@ struct StoppingOperator {
 
     /// The work on one node.
     struct Job {
-        let request: RequestID
+        /// The name of its claim.
+        let name: RequestID
+        /// The first request for the permit, and its repetitions.
+        var requests: [RequestID] = []
         let node: Int
-        let ending: Permit.Ending
         let asked: Timestamp
         /// How many restarts are still to come.
         var restarts: Int
@@ -37,14 +39,13 @@ struct Outages {
     var lastWorked: [GroupID: [NodeID: Timestamp]] = [:]
     /// The last entry that each disk had while its server ran.
     var lastEntries: [GroupID: [StoreID: UInt64]] = [:]
-    /// When something last happened to each node that looks like its operator's stop, and was none.
-    var lastDisturbed: [NodeID: Timestamp] = [:]
+
     /// When somebody last removed a voter of each group without Muster, or created the group again.
     var lastChangedByHand: [GroupID: Timestamp] = [:]
     /// When each node was last unable to report the copies of its streams.
     var lastUnableToReport: [NodeID: Timestamp] = [:]
-    /// The permits that somebody has released, or whose node has lost its disk.
-    var withdrawn: Set<RequestID> = []
+    /// The permits whose time is over.
+    var expiredPermits: Set<RequestID> = []
 }
 
 extension ScheduleOptions {

@@ -68,7 +68,7 @@ extension World {
             guard managers[manager].process != nil else { return }
             managers[manager].inbox.append(.producerReplaced)
             wakeManager(manager, in: .milliseconds(1))
-        case .nodeCrash: crashNode(node)
+        case .nodeCrash: powerOff(node)
         case .nodePause: nodes[node].pausedUntil = now + fault.length
         case .nodeCut: nodes[node].peerCutUntil = now + fault.length
         case .partition: divide(node)
@@ -80,7 +80,7 @@ extension World {
         case .logAway: logAwayUntil = now + fault.length
         case .massOutage:
             let spared = dice.happens(perMille: 700) ? 0 : nodes.count
-            for index in nodes.indices where index != spared { crashNode(index) }
+            for index in nodes.indices where index != spared { powerOff(index) }
         case .clockLeap:
             setClock(leap + .milliseconds(dice.one(of: [2500, 20_000, 3_600_000])))
         case .clockBack: setClockBack()
@@ -89,7 +89,6 @@ extension World {
         case .staleObservation: repeatObservation()
         case .duplicatedInput: repeatInput()
         case .wrongServer:
-            outages.lastDisturbed[nodes[node].identity.node] = now + fault.length
             strayAgent(node, for: fault.length)
         case .otherCluster: beginApart(node)
         case .lateFollowers: leadersLateUntil = now + fault.length
@@ -136,11 +135,6 @@ extension World {
         }
     }
 
-    mutating func crashNode(_ index: Int) {
-        outages.lastDisturbed[nodes[index].identity.node] = now
-        powerOff(index)
-    }
-
     mutating func powerOff(_ index: Int) {
         guard nodes[index].isUp else { return }
         nodes[index].boots += 1
@@ -163,7 +157,7 @@ extension World {
     private mutating func loseDisk(_ index: Int) {
         let node = nodes[index].identity.node
         guard mayLoseData(index) else { return }
-        crashNode(index)
+        powerOff(index)
         // The agent may run while the servers are down.
         crashAgent(index)
         tell("\(node) loses its disk")

@@ -27,7 +27,7 @@ extension World {
     mutating func beginStray(_ index: Int) {
         // Nobody can tell which group is the real one before it was seen.
         guard groups.allSatisfy({ isKnown($0.key) }), mayLoseData(index) else { return }
-        crashNode(index)
+        powerOff(index)
         crashAgent(index)
         replaceDisk(index)
         let terms = groups.values.map(\.term)

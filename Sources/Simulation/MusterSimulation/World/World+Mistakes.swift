@@ -34,7 +34,7 @@ extension World {
         guard mayLoseData(index), reference.state.nodeWithChange(involving: node) == nil else {
             return
         }
-        crashNode(index)
+        powerOff(index)
         crashAgent(index)
         foundApart(index)
         startNode(index)
@@ -61,7 +61,7 @@ extension World {
         // It may have got a vote meanwhile, without which a group has no majority.
         let node = nodes[index].identity.node
         if groups.values.contains(where: { isNeeded(node, $0.latest) }) { hasLostWrites = true }
-        crashNode(index)
+        powerOff(index)
         crashAgent(index)
         nodes[index].mistakes.apart = nil
         replaceDisk(index)

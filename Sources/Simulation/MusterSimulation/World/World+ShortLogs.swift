@@ -35,7 +35,7 @@ extension World {
             return
         }
         if reference.state.nodeWithChange(involving: identity.node) != nil { return }
-        crashNode(index)
+        powerOff(index)
         // The agent may run while the servers are down.
         crashAgent(index)
         let cut = UInt64(dice.one(of: [1, 30, 300, 3000]))

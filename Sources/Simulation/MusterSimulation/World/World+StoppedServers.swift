@@ -10,7 +10,6 @@ internal import MusterWire
 extension World {
     /// Stops the servers of a node. Often somebody asks to remove another node just then.
     mutating func stopServers(_ index: Int) {
-        outages.lastDisturbed[nodes[index].identity.node] = now
         haltServers(index)
         if options.operatorInterval != nil {
             let other = nodes[(index + 1) % nodes.count].identity.node

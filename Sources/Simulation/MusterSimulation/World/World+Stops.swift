@@ -24,35 +24,53 @@ extension World {
 
     private mutating func askForPermit(_ index: Int) {
         if isCalm { return }
-        let (node, lasting) = (dice.pick(nodes.count), dice.time(6000, 14_000))
-        let ending: Permit.Ending = dice.happens(perMille: 500) ? .back : .finished
-        let name = nodes[node].identity.node
-        let id = send(
-            ending == .back
-                ? .holdUntilBack(node: name, lasting: lasting)
-                : .holdUntilFinished(node: name, lasting: lasting), from: index)
         operators[index].job = StoppingOperator.Job(
-            request: id, node: node, ending: ending, asked: now,
-            restarts: ending == .back ? 1 : 1 + dice.pick(3))
+            name: RequestID(unchecked: "work\(requests)"), node: dice.pick(nodes.count), asked: now,
+            restarts: 1 + dice.pick(3))
+        sendPermitRequest(index)
+        if dice.happens(perMille: 100) { interfere(as: index) }
         add(.stopper(index), in: .milliseconds(200))
+    }
+
+    mutating func sendPermitRequest(_ index: Int, lasting: Duration? = nil) {
+        guard let job = operators[index].job else { return }
+        let action = Request.Action.holdUntilFinished(
+            node: nodes[job.node].identity.node, lasting: lasting ?? dice.time(6000, 14_000))
+        let id = send(.named(job.name, action), from: index)
+        operators[index].job?.requests.append(id)
+    }
+
+    /// Other work of the same user, which must end no permit.
+    private mutating func interfere(as index: Int) {
+        let (node, name) = (
+            nodes[dice.pick(nodes.count)].identity.node, RequestID(unchecked: "other")
+        )
+        let actions: [Request.Action] = [
+            .release(node: node), .finish(node: node, settling: .zero, needsBoot: false),
+            .holdUntilBack(node: node, lasting: .seconds(6)),
+            .named(name, .hold(node: node, lasting: .seconds(2))),
+            .named(name, .release(node: node)),
+            .named(name, .pause(lasting: .seconds(2))), .named(name, .resume),
+        ]
+        send(dice.one(of: actions), from: index)
     }
 
     @discardableResult
     private mutating func send(
-        _ action: Request.Action, from index: Int, about permit: RequestID? = nil
+        _ action: Request.Action, from index: Int
     )
         -> RequestID
     {
-        var request = Request(
-            id: RequestID(unchecked: "r\(requests)"), principal: operators[index].name,
+        let request = Request(
+            id: RequestID(unchecked: "r\(requests)"), principal: Principal(unchecked: "root"),
             reason: "simulated", validFor: .seconds(8), onlyAt: nil, overrides: [], action: action)
-        request.permit = permit
+
         send(.request(request), from: operators[index].name.text, in: .milliseconds(1))
         return request.id
     }
 
     private mutating func readAnswer(_ index: Int, _ job: StoppingOperator.Job) {
-        let outcome = state.requests.last { $0.id == job.request }?.outcome
+        let outcome = state.requests.last { $0.id == job.requests.first }?.outcome
         if outcome == nil, now - job.asked < .seconds(15) {
             return add(.stopper(index), in: .milliseconds(200))
         }
@@ -60,8 +78,8 @@ extension World {
             return endJob(index, pause: dice.time(300, 1500))
         }
         operators[index].job?.phase = .permitted
-        operators[index].job?.expiry = permit.interval.until
-        let left = (permit.interval.until - logNow).milliseconds
+        operators[index].job?.expiry = permit.claim.until
+        let left = (permit.claim.until - logNow).milliseconds
         let isLate = dice.happens(perMille: 300) && left > 2
         add(
             .stopper(index),
@@ -70,7 +88,7 @@ extension World {
     }
 
     func permit(of job: StoppingOperator.Job) -> Permit? {
-        state.nodes[nodes[job.node].identity.node]?.permits?[job.request]
+        state.nodes[nodes[job.node].identity.node]?.permits?.all.first { $0.claim.name == job.name }
     }
 
     private mutating func endJob(_ index: Int, pause: Duration) {
@@ -88,12 +106,11 @@ extension World {
         try demand([judge.judgement(ofPermit: job)], about: .permits)
         if isCovered {
             try demand(judge.judgements(ofStop: job), about: .stops)
-        } else {
-            outages.lastDisturbed[name] = now
         }
+        if dice.happens(perMille: 300) { sendPermitRequest(index, lasting: dice.time(100, 8000)) }
         coverage.stops += 1
-        narrate("\(operators[index].name) stops \(name) with \(job.request)")
-        tell("\(operators[index].name) stops \(name) with \(job.request)")
+        narrate("\(operators[index].name) stops \(name) with \(job.name)")
+        tell("\(operators[index].name) stops \(name) with \(job.name)")
         let machine = dice.happens(perMille: 300)
         if machine { powerOff(job.node) } else { haltServers(job.node) }
         operators[index].job?.restarts -= 1
@@ -109,13 +126,12 @@ extension World {
     }
 
     private mutating func finish(_ index: Int, _ job: StoppingOperator.Job) {
-        if job.ending == .finished {
-            let settling: Duration = dice.one(of: [.zero, .zero, .seconds(1)])
-            let name = nodes[job.node].identity.node
-            send(
-                .finish(node: name, settling: settling, needsBoot: false), from: index,
-                about: job.request)
-        }
+        let settling: Duration = dice.one(of: [.zero, .zero, .seconds(1)])
+        send(
+            .named(
+                job.name,
+                .finish(node: nodes[job.node].identity.node, settling: settling, needsBoot: false)),
+            from: index)
         endJob(index, pause: dice.time(100, 1500))
     }
 
@@ -130,17 +146,11 @@ extension World {
                 outages.lastEntries[group, default: [:]][disk.store] = disk.last
             }
         }
-        // The agent is all that runs on a spare, so its restart looks like the operator's.
-        for node in nodes
-        where !node.servers.values.contains(where: \.isRunning) && node.stopped.isEmpty {
-            outages.lastDisturbed[node.identity.node] = now
-        }
     }
 
-    /// Notes the permits that end without regard to their owners' stops.
-    mutating func noteWithdrawal(_ event: Event) {
-        guard case .node(.released(_, let why, let permit?)) = event, why != .back else { return }
-        outages.withdrawn.insert(permit)
+    /// A jump of the log's clock lets a permit expire before its owner expects that.
+    mutating func noteExpiry(_ event: Event) {
+        guard case .node(.released(_, .expired, let permit?)) = event else { return }
+        outages.expiredPermits.insert(permit)
     }
-
 }

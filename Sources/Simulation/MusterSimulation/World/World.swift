@@ -325,7 +325,7 @@ package struct World {
             for event in reference.newest {
                 narrate(EventNotation.line(event))
                 noteRolesLeftToPeople(event, before: reference.states[sequence])
-                noteWithdrawal(event)
+                noteExpiry(event)
                 if options.hasReturningDisks { noteVoters(event) }
                 if options.hasStreams {
                     judgeCopies(after: event, before: reference.states[sequence])

@@ -4,7 +4,7 @@ internal import MusterModel
 // Finds invented evidence: the check changes the world, and watches whether the values of `observe` follow.
 extension HookCheck {
     /// A value on which proofs rest.
-    enum Claim: String, CaseIterable {
+    enum StatedValue: String, CaseIterable {
         case confirmed, term, version, commit, match, contactAge
 
         /// What its test needs.
@@ -34,7 +34,9 @@ extension HookCheck {
     package var unchecked: [String] {
         guard let view = report?.view else { return [] }
         let absent = view.missing.values.map(\.rawValue)
-        let open = Claim.allCases.filter { !tested.contains($0) && !absent.contains($0.rawValue) }
+        let open = StatedValue.allCases.filter {
+            !tested.contains($0) && !absent.contains($0.rawValue)
+        }
         let never =
             ["changePermitted"].filter { !absent.contains($0) } + [
                 "pending", "current", "protected",
@@ -44,7 +46,7 @@ extension HookCheck {
     }
 
     private mutating func judge(
-        _ claim: Claim, isInvented: Bool, _ sentence: String, _ trial: HookTrial
+        _ claim: StatedValue, isInvented: Bool, _ sentence: String, _ trial: HookTrial
     ) {
         tested.insert(claim)
         guard isInvented else { return }

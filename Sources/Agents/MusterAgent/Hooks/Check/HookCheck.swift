@@ -18,7 +18,7 @@ package struct HookCheck: Sendable {
     /// The nodes that start the group together with the first one.
     var cofounders: [CheckedNode] = []
     /// The values of `observe` that the check has put to a test.
-    var tested: Set<Claim> = []
+    var tested: Set<StatedValue> = []
     /// The node that joins and leaves.
     var second: CheckedNode
     /// Whether the server of the first node runs already.
