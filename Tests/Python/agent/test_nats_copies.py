@@ -274,7 +274,8 @@ class ReplacedVolumeTests(Copies, unittest.TestCase):
         node.data.rename(node.home / "below-the-volume")
         volume.rename(node.data)
         self.start_founder(node)
-        wait_for("the machine has two members", lambda: eventually("its size", lambda: self.engine.size(self.founders[0])) == 4, every=1)
+        # Later releases keep a removed member out for five minutes.
+        wait_for("the machine has two members", lambda: eventually("its size", lambda: self.engine.size(self.founders[0])) == 4, 420, every=1)
 
     def wait_for_joins(self, node, count):
         wait_for(f"{node.name} has joined {count} times", lambda: self.muster("log").count(f"{node.name} has joined") == count, every=1)

@@ -151,12 +151,26 @@ def test_a_node_that_has_run_alone_joins_only_when_it_is_emptied(hooks, tmp_path
         assert (shop.votes("n4"), shop.call("n4", "keys/own")) == ([True] * 3, "\n")
 
 
+def test_data_whose_cluster_only_its_running_server_tells_gets_no_vote(hooks, tmp_path):
+    late = changed(hooks, tmp_path, 'if own["cluster"]:', 'if own["cluster"] and status(OWN):')
+    with Shop(late) as shop:
+        shop.found()
+        shop.serve("n4", "n4")
+        shop.stop("n4")
+        shop.agent("n4")
+        shop.wait("kv", "node/n4=up")
+        shop.request("add", "n4")
+        wait_for("it is refused", lambda: shop.record("n4").get("refusal", {}).get("code") == "foreign")
+        assert not any(shop.votes("n4"))
+
+
 def test_a_voter_whose_raft_folder_is_lost_is_replaced_once(hooks):
     with Shop(hooks) as shop:
         shop.found()
         with shop.writing() as keys:
-            shop.stop("n3")
             shutil.rmtree(shop.data("n3"))
+            wait_for("status asks for the stop", lambda: "the server still runs" in shop.run("status", check=False).stdout)
+            shop.stop("n3")
             wait_for("it votes again", lambda: shop.votes("n3") == [True] * 3, every=1)
         shop.wait_for_keys("n3", keys)
         assert shop.status("n3")["id"] != "n3"

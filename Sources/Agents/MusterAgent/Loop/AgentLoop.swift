@@ -62,6 +62,8 @@ package struct AgentLoop: Sendable {
     /// Whether this start was announced without an engine cluster, and no command has started a
     /// server since. Data that appears then was put on the disk by somebody else.
     private var expectsNoData = false
+    /// Whether this start was announced with data whose cluster only a running server may tell. No command explains that data.
+    private var hasUnidentifiedData = false
     private var isRefusedForForeignData = false
     /// Why a new start follows the phase `stopping`; nil if the agent just stops.
     private var restartReason: String?
@@ -268,8 +270,10 @@ package struct AgentLoop: Sendable {
         if let group = command.group, let version = command.require?.version {
             work.requiredMembers = viewNumbering.members(of: group, since: version)
         }
-        if case .startMember = command.action { expectsNoData = false }
-        if case .syncGroup = command.action { expectsNoData = false }
+        switch command.action {
+        case .startMember, .syncGroup: if !hasUnidentifiedData { expectsNoData = false }
+        default: break
+        }
         effects.append(.carryOut(work))
     }
 
@@ -426,6 +430,7 @@ package struct AgentLoop: Sendable {
             expectsNoData =
                 (observation.isBasedOnDiskFiles || observation.isStated)
                 && observation.engine == nil
+            hasUnidentifiedData = observation.isStated && !observation.blank
             announcer.announce(identity, observation, &outbox)
             permitMemory.reportFirst(by: identity, &outbox)
         } else if isAnnouncementOverridden {

@@ -14,7 +14,7 @@ extension HookCheck {
             case .term: "a transfer of the leadership, or --founders 3"
             case .version: "a change of the members"
             case .match, .contactAge:
-                "a view while a server is stopped: --founders 3, and servers that the hooks have started as their own processes"
+                "a view while a server is stopped, and for match also writes meanwhile: --founders 3, and servers that the hooks have started as their own processes"
             }
         }
     }
