@@ -113,7 +113,7 @@ package struct NodeProblem: Hashable, Sendable {
         return problem
     }
 
-    /// Whether it is the same problem. Numbers in the text may differ: they change all the time.
+    /// Whether it is the same problem. Numbers in the text may differ, because they change all the time, but names may not.
     /// In what follows a removal, they are parts of names.
     package func isSame(as other: NodeProblem) -> Bool {
         code == other.code && group == other.group && preventsStart == other.preventsStart
@@ -123,8 +123,13 @@ package struct NodeProblem: Hashable, Sendable {
             && (followsRemoval ? text == other.text : Self.words(text) == Self.words(other.text))
     }
 
-    private static func words(_ text: String) -> [UInt8] {
-        text.utf8.filter { !(UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
+    /// A word that begins with a letter is a name, such as "orders-2", unless it is like "lag=17".
+    fileprivate static func words(_ text: String) -> [Substring] {
+        text.split(separator: " ").map { word in
+            let isName =
+                word.first { $0.isLetter || $0.isNumber }?.isLetter == true && !word.contains("=")
+            return isName ? word : word.filter { !$0.isNumber }[...]
+        }
     }
 }
 
@@ -153,9 +158,12 @@ extension [NodeProblem] {
         return Array(found.prefix(Self.countMax))
     }
 
-    /// Whether both lists have the same problems in the same order.
+    /// Whether both lists have the same problems with the same advice, in the same order.
     package func areSame(as others: [NodeProblem]) -> Bool {
-        count == others.count && zip(self, others).allSatisfy { $0.isSame(as: $1) }
+        count == others.count
+            && zip(self, others).allSatisfy {
+                $0.isSame(as: $1) && NodeProblem.words($0.advice) == NodeProblem.words($1.advice)
+            }
     }
 
     /// The same problems with their beginnings: that of the same problem before, or this moment.

@@ -102,6 +102,8 @@ struct GroupWords {
             switch missingView {
             case .leaderWithoutAgent(let leader):
                 "Muster cannot check or change group \(group), because only the agent of its leader \(leader) can report its members"
+            case .oldContacts(let leader):
+                "\(unknown), because the agent of its leader \(leader) shows no recent contact with a majority, as on a slow machine"
             case .silentAgents: "\(unknown), because the agent of its leader is not heard"
             case .unobservedLeader: "\(unknown), because its leader does not let the agent in"
             case .noLeader: "\(unknown), because no server reports that it leads"

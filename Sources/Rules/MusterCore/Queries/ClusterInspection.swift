@@ -21,29 +21,12 @@ package struct ClusterInspection {
                 majoritySize: Proof.quorum(of: group.voters.count),
                 lastReportTime: group.latestLeaderReport?.heard.appended,
                 refusalIfReportIsUnusable: unusable,
-                condition: condition(of: group, availability),
+                condition: GroupAssessment(group).condition,
                 participatingVoters: availability.workingVoters,
                 runningVoters: availability.votersSeenRunning,
                 recoveredVoters: unusable?.code == .quorumLost
                     ? group.voters.filter(AdoptRequests(situation).mayAcceptShorterLog) : [])
         }
-    }
-
-    /// Some agents report nothing about the groups of a stopped server, but only the stop itself.
-    private func condition(of group: ObservedGroup, _ availability: GroupAvailability)
-        -> GroupHealth.Condition
-    {
-        let condition = availability.condition
-        guard condition == .unknown, !group.voters.isEmpty else { return condition }
-        let running = availability.votersSeenRunning
-        let stopped = group.voters.count { voter in
-            guard let node = situation.cluster.nodes[voter], node.liveness == .up else {
-                return false
-            }
-            return !running.contains(voter) && node.problems.contains { $0.code == .serverDown }
-        }
-        let voters = group.voters.count
-        return voters - stopped < Proof.quorum(of: voters) ? .lost : .unknown
     }
 
     /// Whether the node is a healthy member of the group. A maintenance hold of the node is
@@ -63,11 +46,11 @@ package struct ClusterInspection {
         ServerLiveness(situation).refusalIfLeaderReaches(node)?.nodes.last
     }
 
-    /// Whether another member's server has recently reported that it follows this node.
+    /// Whether another voter's server has recently reported that it follows this node.
     package func isFollowed(_ node: NodeID) -> Bool {
         situation.cluster.groups(of: node).contains { id in
             situation.cluster.groups[id]?.leader == node
-                && FollowerReports(situation, id).isFollowedByAnotherMember(node)
+                && FollowerReports(situation, id).isFollowedByAnotherVoter(node)
         }
     }
 

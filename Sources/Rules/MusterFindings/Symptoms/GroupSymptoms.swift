@@ -43,6 +43,8 @@ package enum GroupCondition: Sendable {
         case silentAgents
         /// The leader's agent runs, but reports that it cannot question its server.
         case unobservedLeader
+        /// This leader reports, but its agent shows no recent contact with a majority.
+        case oldContacts(NodeID)
         /// All agents are heard, and none of their servers leads.
         case noLeader
     }
@@ -162,6 +164,10 @@ struct GroupSymptoms {
         let missingView: GroupCondition.MissingView =
             if state.groups[id]?.leader.map(cannotQuestionServer) == true {
                 .unobservedLeader
+            } else if let leader = state.groups[id]?.leader,
+                health.participatingVoters.contains(leader)
+            {
+                .oldContacts(leader)
             } else if let leader = silent.first(where: examined.inspection.isFollowed) {
                 .leaderWithoutAgent(leader)
             } else {

@@ -94,6 +94,11 @@ package struct FollowerReports: RuleComponent {
         return members.contains { $0.node != node && acceptedLeader(of: $0)?.leader == node }
     }
 
+    /// A voter calls an election when its leader falls silent. A learner may name a dead leader for ever.
+    package func isFollowedByAnotherVoter(_ node: NodeID) -> Bool {
+        votersWithAgents.contains { $0.node != node && acceptedLeader(of: $0)?.leader == node }
+    }
+
     /// Whether another voter follows `node` in a term later than `term`.
     package func isFollowedByAnotherMember(_ node: NodeID, after term: Term) -> Bool {
         votersWithAgents.filter { $0.node != node }.compactMap(acceptedLeader).contains {

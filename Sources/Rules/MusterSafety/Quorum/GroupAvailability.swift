@@ -2,7 +2,7 @@ package import MusterModel
 package import MusterState
 package import MusterVerdicts
 
-/// Does a group have a working majority? This answer is shown to operators.
+/// Does a group have a working majority? Operators see the answer of `GroupAssessment`, which asks for more evidence.
 ///
 /// Unlike a quorum proof, it does not need heartbeats from all voters. A server may run while its
 /// agent is silent, so a group without reports is `unknown`, and not `lost`.

@@ -1,0 +1,70 @@
+import MusterModel
+package import MusterState
+import MusterVerdicts
+
+/// What is an operator told about a group? Both "works" and "lost" need evidence.
+///
+/// For example, the leader's agent is so slow that it knows only old contacts. A majority has still
+/// confirmed that leader, so the group is not lost.
+package struct GroupAssessment {
+    private let group: ObservedGroup
+    private let availability: GroupAvailability
+
+    package init(_ group: ObservedGroup) {
+        self.group = group
+        availability = GroupAvailability(group)
+    }
+
+    package var condition: GroupHealth.Condition {
+        let condition = availability.condition
+        if condition == .works || group.voters.isEmpty || group.refusalIfQuorumIsLost != nil {
+            return condition
+        }
+        if !isMajority(group.voters.filter { !isStopped($0) }) { return .lost }
+        if let latest = availability.freshLeaderReport {
+            // The age of a contact is only an upper bound.
+            let following = group.voters.filter {
+                $0 == latest.leader.node || leader(of: $0) == latest.leader.node
+            }
+            let mayFollow = group.voters.filter {
+                isUpWithItsData($0) && !isStopped($0) && !group.isStoppedOrLeaderless($0)
+            }
+            return isMajority(latest.view.confirmed ? mayFollow : following) ? .unknown : condition
+        }
+        // Too few servers are left for an election, and they have no leader.
+        let isLeaderless =
+            !isMajority(availability.votersSeenRunning)
+            && !isMajority(group.voters.filter { !isStopped($0) && !hasNoLeader($0) })
+        return isLeaderless ? .lost : condition
+    }
+
+    private func isMajority(_ voters: [NodeID]) -> Bool {
+        voters.count >= Proof.quorum(of: group.voters.count)
+    }
+
+    /// Some agents report nothing about the groups of a stopped server, but only the stop itself.
+    private func isStopped(_ voter: NodeID) -> Bool {
+        if let state = group.selfReportedState(voter) { return state == .stopped }
+        guard let node = group.situation.cluster.nodes[voter], node.liveness == .up else {
+            return false
+        }
+        return node.problems.contains { $0.code == .serverDown }
+    }
+
+    private func isUpWithItsData(_ voter: NodeID) -> Bool {
+        group.situation.cluster.nodes[voter]?.liveness == .up && !group.isDead(voter)
+    }
+
+    private func leader(of voter: NodeID) -> NodeID? {
+        group.selfReportedState(voter) == .follower
+            ? group.reports.acceptedLeader(of: voter)?.leader : nil
+    }
+
+    /// Hooks need not name a follower's leader, so that counts only if the last leader is known not to lead.
+    private func hasNoLeader(_ voter: NodeID) -> Bool {
+        guard let state = group.selfReportedState(voter), state != .leader, leader(of: voter) == nil
+        else { return false }
+        let lastLeader = group.recordedState.leader.flatMap(group.selfReportedState)
+        return state == .candidate || lastLeader ?? .leader != .leader
+    }
+}
