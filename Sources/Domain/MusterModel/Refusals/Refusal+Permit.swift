@@ -43,7 +43,7 @@ extension Refusal {
 
     package static let nameTaken = RefusalReason(.nameTaken, .claims) {
         (_, node: NodeID?, owner: String) in
-        "\(owner) has a claim with this name\(node.map { " on \($0)" } ?? ""); other work needs another name"
+        "\(owner) has a claim with this name\(node.map { " on \($0)" } ?? ""); you are another owner, by user or by sudo, and need another name"
     }
 
     package static let unclearClaim = RefusalReason(.unclearClaim, .claims) {

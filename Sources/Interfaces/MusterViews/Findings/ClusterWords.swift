@@ -29,7 +29,7 @@ struct ClusterWords {
         case .paused(let pause):
             Wording(
                 "automation is paused \(SymptomWords.until(pause))",
-                pause.id == nil
+                !context.requests.isEmpty
                     ? context.requests
                     : [
                         Remedy(

@@ -75,7 +75,7 @@ struct ListWords {
                 [
                     Remedy(
                         "to end the hold, run",
-                        CommandText(releasing: hold, of: node, in: context.named))
+                        CommandText(releasing: hold, of: node, context.state, in: context.named))
                 ])
         case .unsynced:
             ofNode(

@@ -30,9 +30,10 @@ extension CommandText {
         }
     }
 
-    init(releasing hold: Claim, of node: NodeID, in cluster: ClusterID?) {
+    /// Beside other claims, a plain release could end one of those.
+    init(releasing hold: Claim, of node: NodeID, _ state: ClusterState, in cluster: ClusterID?) {
         self =
-            hold.id == nil
+            hold.id == nil && state.claims(on: node).count == 1
             ? Self(.release(node: node), of: cluster) : Self(ending: .hold(node, hold), of: cluster)
     }
 

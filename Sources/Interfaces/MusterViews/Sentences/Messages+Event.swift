@@ -44,7 +44,7 @@ extension Messages {
         case .sighted: "the manager is not cut off; full removal delays start again"
         case .paused(let claim): "automation is paused \(words(claim))"
         case .pauseEnded(let id, let why): "the pause \(id.text) has ended: \(words(why))"
-        case .resumed(.request): "the pause of automation has ended on request"
+        case .resumed(.request): "a pause of automation has ended on request"
         case .resumed(let why): "the pause of automation has ended: \(words(why))"
         }
     }

@@ -48,7 +48,7 @@ package struct PermitWords {
         let settling = Messages.length(permit.finish?.settling ?? .zero)
         return switch why {
         case .finished:
-            "\(permit.claim.principal.text) has finished the work on \(node.text); \(name) ends "
+            "\(permit.claim.owner) has finished the work on \(node.text); \(name) ends "
                 + ending(of: permit)
         case .extended:
             "\(name) of \(node.text) lasts until \(Messages.moment(permit.claim.until))"
@@ -118,7 +118,9 @@ extension Messages {
         let permits = heldVoters(behind: refusal, state).flatMap { node -> [String] in
             guard let known = state.nodes[node] else { return [] }
             let causes =
-                known.ordinaryHolds.all.map { "\($0.label) holds it until \(moment($0.until))" }
+                known.ordinaryHolds.all.map {
+                    "the hold of \($0.label) lasts until \(moment($0.until))"
+                }
                 + (known.permits?.all ?? []).map(PermitWords(of: node).standing)
             return causes.map { "\(node.text) counts as away: \($0)" }
         }

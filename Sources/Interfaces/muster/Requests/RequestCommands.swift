@@ -198,7 +198,7 @@ enum RequestCommands {
     }
 
     private static let extend = command(
-        "extend", "postpone the pending removal of a node, or the end of your permit",
+        "extend", "postpone the pending removal of a node, or the end of a --permit",
         examples: [.init("extend n3 --by 30m", "postpone the removal of n3 by half an hour")],
         options: [
             CommandOption(

@@ -90,7 +90,8 @@ struct ClusterSymptoms {
     private var symptomsOfPauses: [Symptom] {
         state.pauses.live(at: examined.now).map { pause in
             Symptom(.paused, .cluster(.paused(pause)), .notice).advising(
-                pause.id == nil ? [Advice(.resume, to: "end the pause")] : [])
+                pause.id == nil && state.pauses.all.count == 1
+                    ? [Advice(.resume, to: "end the pause")] : [])
         }
     }
 
