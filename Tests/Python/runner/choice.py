@@ -15,7 +15,7 @@ BUILDS = ("build", "build-tests")
 def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="scripts/test", description="Builds Muster and runs its tests.")
     parser.add_argument("names", nargs="*", metavar="NAME", help="run only these parts or steps, such as kafka or 'demo-*'")
-    parser.add_argument("--only", metavar="TEST", help="run only this test of a step: CLASS, CLASS.TEST, TEST, or SUITE/TEST in Swift")
+    parser.add_argument("--only", metavar="TEST", help="run only these tests: CLASS, CLASS.TEST or TEST, with commas; or SUITE/TEST in Swift")
     parser.add_argument("--ci", action="store_true", help="also the part `ci`, as before each merge")
     parser.add_argument("--all", action="store_true", help="also every other part, except the searches")
     parser.add_argument("--search", action="store_true", help="the random searches and the long forms of tests, in release mode; takes hours")
@@ -61,4 +61,4 @@ def narrowed(steps: list[Step], is_wanted) -> list[Step]:
 
 def is_named(test_id: str, only: str) -> bool:
     name = f".{short_name(test_id)}."
-    return f".{only}." in name or f".{only}[" in name
+    return any(f".{each}." in name or f".{each}[" in name for each in [only, *only.split(",")])
