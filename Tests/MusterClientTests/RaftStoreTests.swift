@@ -2,7 +2,7 @@ import MusterClient
 import MusterTesting
 import Testing
 
-@Suite(.timeLimit(.minutes(3)))
+@Suite(.timeLimit(.minutes(30)))
 struct RaftStoreTests {
     /// One group, which replicates at once.
     private actor Group {

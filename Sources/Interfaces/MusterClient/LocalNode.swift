@@ -54,7 +54,7 @@ public final class LocalNode: Sendable {
         guard let url, !url.isEmpty else {
             if LocalFile.exists(node.data + "/muster-node") {
                 throw ClientError.folder(
-                    "\(node.data) has belonged to a cluster, which would not get the writes of a standalone node; "
+                    "\(node.data) has belonged to a cluster, which would not get the writes of a node that runs alone; "
                         + "give the service its log, or remove the node and delete the files muster-* there"
                 )
             }
@@ -156,7 +156,8 @@ public final class LocalNode: Sendable {
         let refusal = session.own.state.value.record?.refusal?.sentence
         let reason =
             state != nil
-            ? "it has stopped before" : refusal ?? "`\(CommandText("why", node.name, of: id))` tells what it waits for"
+            ? "it has stopped before"
+            : refusal ?? "`\(CommandText("why", node.name, of: id))` tells what it waits for"
         throw ClientError.unavailable("\(node.name) has not left its cluster: \(reason)")
     }
 

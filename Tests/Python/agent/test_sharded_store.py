@@ -72,6 +72,7 @@ class Shop(Muster):
 
     def call(self, node, path, body=None):
         """None if the server does not answer, refuses or redirects."""
+        # A stopped server never answers, and the caller tries the next one.
         with contextlib.suppress(OSError), urllib.request.urlopen(f"http://{self.addresses[node]}/{path}", body, timeout=15) as answer:
             return answer.read().decode()
         return None
