@@ -44,12 +44,24 @@ extension EtcdExecutor {
         }
         guard folder.mark.member != nil else { throw .blocked(problem) }
         if problem.code != .serverSilent { return lastKnown(nil, problem) }
+        if await hangs() { return lastKnown(.candidate, problemOfForeignData() ?? problem) }
         // A server that looks for a leader in vain does not answer.
         var cause = await movedAway() ?? problemOfForeignData()
         if cause == nil { cause = await peerCertificates.problemOfSilentServer(now: now) }
         var seen = lastKnown(.candidate, cause ?? problem)
         await checkPeerOfSilentServer(&seen)
         return seen
+    }
+
+    /// Whether the peer port is silent too. Each further question would then take its whole time limit, and
+    /// the request for the server's restart would expire before the observation ends.
+    private func hangs() async -> Bool {
+        do throws(EtcdClient.Problem) {
+            _ = try await client.peerURLs(knownAt: options.peer)
+            return false
+        } catch {
+            return error.isTimeout
+        }
     }
 
     /// A server on restored data never answers while the other members have their old data. Only its disk

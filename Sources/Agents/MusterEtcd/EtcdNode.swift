@@ -12,6 +12,8 @@ package final class EtcdNode: Executor {
     private struct State {
         /// The last proof. It is repeated sometimes, because agents may have written new bindings.
         var proof: (own: EtcdStatus, mark: NodeFolder.Mark, at: Duration)?
+        /// Whether the last observation has waited in vain for the server's status.
+        var wasSilent = false
     }
 
     private static let proofAgeMax = Duration.seconds(30)
@@ -26,7 +28,9 @@ package final class EtcdNode: Executor {
         let isRunning: Bool
         do throws(EtcdClient.Problem) {
             isRunning = try await prove() != nil
+            state.withLock { $0.wasSilent = false }
         } catch {
+            state.withLock { $0.wasSilent = error.isTimeout }
             if case .wrongServer = error { throw problem(error) }
             return try await etcd.unasked(error)
         }
@@ -126,7 +130,10 @@ package final class EtcdNode: Executor {
         // The commands that stop or clear a server ask the other members, and refuse while it is one of them.
         if let work = outage.work, work.command.action != .removeMember { return .notOffered }
         if outage.isRestart, error.isTimeout {
-            return await resultOfUnansweredCheck("etcd does not answer in time")
+            let silence = "etcd does not answer in time"
+            // This is the second missing answer, so no further observation is needed.
+            if state.withLock({ $0.wasSilent }) { return .unavailable(silence) }
+            return await resultOfUnansweredCheck(silence)
         }
         return .refused("etcd at \(etcd.options.endpoint) cannot be asked: \(error)")
     }

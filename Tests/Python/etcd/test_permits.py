@@ -92,7 +92,7 @@ class PermitTests(unittest.TestCase):
         self.muster.current.send_signal(signal.SIGCONT)
         self.assertIn("may not stop", answer.stderr)
         self.muster.run("permit", self.two, "--name", "next", "--wait")
-        self.assertEqual(sum(b'"operation":"release"' in value for _, value in rows(self.muster.folder / "muster.db", "requests")), 1)
+        self.assertEqual(sum('"operation":"release"' in value for _, value in rows(self.muster.folder / "muster.db", "requests")), 1)
 
     def test_a_machine_asks_only_for_its_own_permits(self):
         (port,), credential = free_ports(1), self.muster.folder / "credential"
