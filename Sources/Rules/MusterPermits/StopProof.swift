@@ -162,7 +162,9 @@ struct StopProof: RuleComponent {
     private func nodesYetToReport(_ groups: [StopConditions]) -> [NodeID] {
         if DeliberateBug.permitOnOldReports.isOn { return [] }
         var silent = SortedMap<NodeID, Bool>()
-        if !server.hasReported(after: nodeReportsNeededAfter) { silent[node] = true }
+        if !server.hasReported(after: nodeReportsNeededAfter) || mayVoteInRecreatedGroup {
+            silent[node] = true
+        }
         for group in groups {
             for voter in group.votersYetToReport(after: requestTime, beside: node) {
                 silent[voter] = true
@@ -184,6 +186,22 @@ struct StopProof: RuleComponent {
             return [node]
         }
         return silent.keys
+    }
+
+    /// Whether the node lists a group in which only old reports deny it a vote. The group may have been
+    /// created again with other members, whose reports count only after they have elected a leader.
+    private var mayVoteInRecreatedGroup: Bool {
+        if server.isAgentUnavailable || isStoppedWithAlreadyDownOverride { return false }
+        return nodeState.groups.map(\.group).contains { id in
+            guard cluster.groups[id]?.incarnation != nil, !cluster.isVoter(node, in: id) else {
+                return false
+            }
+            let group = ObservedGroup(situation, id)
+            // A server of another incarnation is recorded as stopped.
+            let own = group.recentSelfReport(of: node).flatMap { $0.state == .stopped ? nil : $0 }
+            let reports = [group.latestLeaderReport?.heard, own?.heard]
+            return reports.allSatisfy { $0?.appended ?? .zero <= requestTime }
+        }
     }
 
     // MARK: Protected groups and the engine

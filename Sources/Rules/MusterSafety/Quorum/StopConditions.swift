@@ -66,7 +66,9 @@ package struct StopConditions: RuleComponent {
     /// Whether the group was created after the request was made, and its leader has not yet
     /// reported enough to show which voters are healthy.
     package func isNewGroupWithUnknownHealth(for request: WaitingRequest?) -> Bool {
-        request?.predatesCreation(of: group.id, in: cluster) == true
+        guard let request, request.predatesCreation(of: group.id, in: cluster) else { return false }
+        // A group that was created again may have existed for long under the record of its predecessor.
+        return !cluster.breaks.contains { $0.group == group.id && $0.at >= request.since }
             && (refusalIfHealthIsUnknown?.code.mayClearWithNextReport == true
                 || group.latestLeaderReport?.commitBefore == nil)
     }
