@@ -119,7 +119,10 @@ class Stories(unittest.TestCase):
                 agent.send_signal(signal.SIGCONT)
 
             def refused():
-                return [row for row in story.muster.journal() if row["event"] == "commandFailed" and "precondition" in row["sentence"]]
+                # A refusal that comes after the command's deadline is recorded as the end of a doubt.
+                endings = [("commandFailed", "precondition"), ("doubtResolved", "had no effect")]
+                return [row for row in story.muster.journal() for event, text in endings
+                        if row["event"] == event and text in row["sentence"] and first.name in row["sentence"]]
 
             wait_for("the agent refuses", refused)
             story.over("refused")
