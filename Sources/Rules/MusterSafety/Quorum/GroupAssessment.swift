@@ -9,6 +9,8 @@ import MusterVerdicts
 package struct GroupAssessment {
     private let group: ObservedGroup
     private let availability: GroupAvailability
+    /// A slow agent explains no contact that is older than this.
+    private static let slowContactAgeMax = Duration.seconds(300)
 
     package init(_ group: ObservedGroup) {
         self.group = group
@@ -28,6 +30,7 @@ package struct GroupAssessment {
             }
             let mayFollow = group.voters.filter {
                 isUpWithItsData($0) && !isStopped($0) && !group.isStoppedOrLeaderless($0)
+                    && group.view(of: $0)?.contactAge ?? .zero <= Self.slowContactAgeMax
             }
             return isMajority(latest.view.confirmed ? mayFollow : following) ? .unknown : condition
         }
