@@ -142,6 +142,16 @@ struct StopProofTests {
         #expect(world.outcome(of: id) == (isOlder ? nil : .completed))
     }
 
+    @Test(arguments: [true, false])
+    mutating func `a new group may be on a node whose agent is away`(_ isAway: Bool) {
+        world[1].reports = !isAway
+        world.pass(seconds: 40)
+        let new = NodeGroup(
+            group: GroupID(unchecked: "new"), capabilities: Capabilities(), applied: nil)
+        world.state.nodes.update(names[2]) { $0.groups.append(new) }
+        #expect(world.askToStop(1)?.code == (isAway ? .noLeader : nil))
+    }
+
     @Test mutating func `an engine that reconciles closes changes, but not the gate`() {
         var group = VotingGroup(count: 3, healthy: 7, desired: 3)
         group.capabilities.reconciles = true

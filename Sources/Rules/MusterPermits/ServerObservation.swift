@@ -33,7 +33,7 @@ struct ServerObservation: RuleComponent {
 
     /// Whether the node's agent is silent or has announced its stop, so that waiting for its report
     /// is pointless.
-    var isAgentUnavailable: Bool { nodeState.liveness != .up || nodeState.stopAnnounced }
+    var isAgentUnavailable: Bool { nodeState.isAgentAway }
 
     /// The agent's answer to a `StopQuestion` that was asked at or after `moment`; nil if there is
     /// none.

@@ -46,6 +46,11 @@ struct StopProof: RuleComponent {
             nodeState.permits?.watchedSince ?? requestTime)
     }
     private var server: ServerObservation { ServerObservation(situation, nodeState) }
+    /// The request, if groups that are created after it need no proof. Only the node's agent can tell
+    /// in time that a group is older.
+    private var requestExemptingNewGroups: WaitingRequest? {
+        server.isAgentUnavailable ? nil : waitingRequest
+    }
 
     /// Returns the grant of the permit, or throws if the node may not stop.
     func grantIfSafe(_ permit: Permit) throws(RefusalError) -> PermitGrant {
@@ -55,7 +60,7 @@ struct StopProof: RuleComponent {
             StopConditions(
                 ObservedGroup(situation, $0, askedBy: node, countsPartlyFailedVoters: isRepair))
         }
-        .filter { !$0.isNewGroupWithUnknownHealth(for: waitingRequest) }
+        .filter { !$0.isNewGroupWithUnknownHealth(for: requestExemptingNewGroups) }
         try throwIfRefused(
             refusalIfMembershipIsUnknown ?? refusalIfVoterInSplitGroup
                 ?? refusalIfNeeded(by: groups))
@@ -90,8 +95,8 @@ struct StopProof: RuleComponent {
     /// The refusal if the node may be a voter of a group whose members no leader has reported yet.
     private var refusalIfMembershipIsUnknown: Refusal? {
         if isStoppedWithAlreadyDownOverride { return nil }
-        let unreported = cluster.unreportedGroups(of: node).first {
-            waitingRequest?.predatesCreation(of: $0, in: cluster) != true
+        let unreported = PossibleGroups(of: node, in: cluster).unreported.first {
+            requestExemptingNewGroups?.predatesCreation(of: $0, in: cluster) != true
         }
         if let group = unreported ?? ServerLiveness(situation).deletedGroupStillRunning(on: node) {
             return .noLeader(in: group, Term(0))
@@ -188,11 +193,17 @@ struct StopProof: RuleComponent {
         return silent.keys
     }
 
-    /// Whether the node lists a group in which only old reports deny it a vote. The group may have been
+    /// Whether the node may have a group in which only old reports deny it a vote. The group may have been
     /// created again with other members, whose reports count only after they have elected a leader.
+    ///
+    /// Without the node's agent, this concerns all groups. Their leaders then get one lease, so that a
+    /// lost group on other nodes does not prevent the permit.
     private var mayVoteInRecreatedGroup: Bool {
-        if server.isAgentUnavailable || isStoppedWithAlreadyDownOverride { return false }
-        return nodeState.groups.map(\.group).contains { id in
+        if isStoppedWithAlreadyDownOverride { return false }
+        if server.isAgentUnavailable, situation.hasPassed(requestTime + policy.lease) {
+            return false
+        }
+        return PossibleGroups(of: node, in: cluster).all.contains { id in
             guard cluster.groups[id]?.incarnation != nil, !cluster.isVoter(node, in: id) else {
                 return false
             }

@@ -1,6 +1,9 @@
 package import MusterModel
 
 extension NodeState {
+    /// Whether the node's agent is silent or has announced its stop, so that no report will come.
+    package var isAgentAway: Bool { liveness != .up || stopAnnounced }
+
     /// Whether the node has data. A node that was announced as blank may have got some since.
     package var hasData: Bool { !blank || groups.contains { $0.applied != nil } }
 
