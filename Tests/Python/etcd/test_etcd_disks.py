@@ -1,6 +1,7 @@
 """Tests that the agent of a real etcd touches only the data of its own server, and notices its loss."""
 import contextlib
 import os
+import re
 import shutil
 import subprocess
 import unittest
@@ -146,9 +147,11 @@ class DiskTests(unittest.TestCase):
             wait_for("its agent reports it", lambda: "dataCorrupt" in muster.run("status", check=False).stdout)
             self.assertIsNone(server.process.poll())
             self.assertEqual(muster.run("hold", other.name, "--cluster", "kv", "--until-back", "--dry-run", check=False).returncode, 6)
-            self.assertIn(f"`muster hold {server.name} --until-back --wait", " ".join(muster.run("status", check=False).stdout.split()))
-            muster.run("hold", server.name, "--cluster", "kv", "--until-back", "--wait", "--timeout", "5m")
+            advice = " ".join(muster.run("status", check=False).stdout.split())
+            permit, release = re.findall(rf"`muster ((?:permit|release) {server.name} [^`]+)`", advice)
+            muster.run(*permit.split(), "--timeout", "5m")
             etcd.kill(server)
+            muster.run(*release.split())
             self.wait_for_new_member(etcd, muster, server, before)
 
     def test_etcd_was_started_on_the_emptied_disk_before_its_agent(self):

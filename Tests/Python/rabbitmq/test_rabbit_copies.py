@@ -474,16 +474,16 @@ class CopyTests(unittest.TestCase):
         until("status has the advice", lambda: "RabbitMQ has crashed inside its process" in self.status())
 
     def restarts_with_permit(self, broker, *options, meanwhile=lambda: None):
-        self.muster.run("hold", broker.name, "--until-back", *options, "--wait", "--timeout", "5m")
+        self.muster.run("permit", broker.name, "--name", "repair", *options, "--wait", "--timeout", "5m")
         broker.kill()
         meanwhile()
         broker.start()
         broker.until_started()
-        self.muster.run("finish", broker.name, "--settle", "0s", "--timeout", "5m")
+        self.muster.run("finish", broker.name, "--name", "repair", "--settle", "0s", "--timeout", "5m")
 
     def test_a_crashed_rabbitmq_returns_by_the_advice(self):
         self.crashes_as_leader()
-        self.assertIn(f"`muster hold {self.victim.name} --until-back", self.status())
+        self.assertIn(f"`muster permit {self.victim.name} --name repair", self.status())
         self.restarts_with_permit(self.victim)
         until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
         self.assertEqual(self.victim.messages("led"), ["old"])
@@ -525,11 +525,11 @@ class CopyTests(unittest.TestCase):
         until("the queue has its members", self.is_whole)
         for broker in self.cluster.brokers:
             broker.evaluate("gen_server:stop(rabbit_sup, shutdown, infinity)")
-        until("one may begin", lambda: f"`muster hold {self.first.name} --until-back --already-down" in self.status())
+        until("one may begin", lambda: f"`muster permit {self.first.name} --name repair --already-down" in self.status())
         self.restarts_with_permit(self.first, "--already-down", "--reason", "crash")
 
         second, third = self.cluster.brokers[1:]
-        until("the others need ordinary permits", lambda: f"`muster hold {second.name} --until-back --wait" in self.status())
+        until("the others need ordinary permits", lambda: f"`muster permit {second.name} --name repair --wait" in self.status())
         until("all groups work", lambda: "lost its majority" not in self.status())
         self.assertEqual(self.muster.run("hold", self.first.name, "--until-back", check=False).returncode, REFUSED)
 

@@ -106,7 +106,7 @@ class PartitionTests(unittest.TestCase):
         advice = self.names("suspend_listeners")
         self.assert_refused(self.victim, "clients can still declare some", RECKLESS)
         self.follows(advice)
-        self.names(f"`muster hold {self.victim.name} --until-back")
+        self.names(f"`muster permit {self.victim.name} --name repair")
         answer = self.asks_to_stop(self.victim, "--wait")
         self.assertEqual(answer.returncode, 0, answer.stdout + answer.stderr)
         with self.assertRaises(OSError):
@@ -124,7 +124,7 @@ class PartitionTests(unittest.TestCase):
         self.cuts()
         self.repairs_network()
         self.second.evaluate("mnesia:stop()")
-        self.assertIn(f"`muster hold {self.second.name} --until-back", self.names("Mnesia has ended"))
+        self.assertIn(f"`muster permit {self.second.name} --name repair", self.names("Mnesia has ended"))
         self.assertNotIn(f"{self.first.name}: a partition", self.names(f"{self.victim.name} suspend_listeners"))
         self.restarts_with_permit(self.second)
         self.muster.run("finish", self.second.name, "--settle", "0s", "--timeout", "5m")

@@ -120,6 +120,16 @@ class Person:
             self.stop_and_start(machine)
         self.insist(f"finish {self.engine.node(machine)} --settle 3s --no-wait")
 
+    def repair(self, advised: str) -> None:
+        """A restart with the permit that `status` has advised."""
+        node = advised.split()[1]
+        options = "--name repair" + " --already-down --reason crash" * ("--already-down" in advised)
+        with self.permit(options, [self.installation.machine(node)], command="permit") as machine:
+            if not machine:
+                return
+            self.stop_and_start(machine)
+        self.insist(f"finish {node} --name repair --settle 3s --no-wait")
+
     def upgrade(self) -> None:
         """`muster upgrade` of two nodes. Its program names the node in a file, and waits until this person has restarted it."""
         manager = self.installation.manager
@@ -153,11 +163,11 @@ class Person:
                 return
 
     @contextlib.contextmanager
-    def permit(self, kind: str, among: list[Machine] | None = None):
+    def permit(self, kind: str, among: list[Machine] | None = None, command: str = "hold"):
         """Gives a machine whose server Muster has permitted to stop; None after a refusal."""
         with self.installation.take(among or self.shuffled(are_members=True)) as machine:
             asked = time.monotonic()
-            if not machine or self.muster(f"hold {self.engine.node(machine)} {kind} --for 4m --timeout 30s"):
+            if not machine or self.muster(f"{command} {self.engine.node(machine)} {kind} --for 4m --timeout 30s"):
                 yield None
                 return
             self.judge.note_permit(machine.name, asked)
@@ -244,6 +254,10 @@ class Person:
             self.tell(f"reads: {sentence}")
             if "--risk-" in line:
                 line = line.replace("NAME", next(iter(reversed(re.findall(r"\b(?:single|replicated|stream|transient)\d+", sentence))), "NAME"))
+            if line.startswith("permit "):
+                self.repair(line)
+                return
+            # The advice of released programs.
             if line.startswith("hold ") and "--until-back" in line:
                 self.restart([self.installation.machine(line.split()[1])], "--until-back" + " --already-down --reason crash" * ("--already-down" in line))
                 for ending in re.findall(r"`muster (finish [^`]+)`", sentence):

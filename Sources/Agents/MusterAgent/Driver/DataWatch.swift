@@ -45,14 +45,15 @@ final class DataWatch: Sendable {
         }
         last.withLock { [look] in $0 = look }
         guard look.isGone else { return nil }
-        let permit = CommandText(
-            "hold", mark.identity.node.text, options: ["--until-back", "--wait"], of: mark.cluster)
+        let permit = CommandText.forRepair(
+            "permit", mark.identity.node, options: ["--wait"], of: mark.cluster)
+        let release = CommandText.forRepair("release", mark.identity.node, of: mark.cluster)
         return NodeProblem(
             .corrupt,
             "its server still runs, but the server's files in \(folder.path) are gone, so it cannot start again",
             advice:
                 "if the files were only moved, put them back; otherwise run `\(permit)`, and stop the server only if that "
-                + "command succeeds. The node can then join again with the data of the others. If the others "
+                + "command succeeds. After `\(release)`, the node can join again with the data of the others. If the others "
                 + "cannot do without this server, take a backup from it while it runs")
     }
 }

@@ -4,8 +4,7 @@ internal import MusterWire
 
 /// Reports a broker whose RabbitMQ or Mnesia has ended, while its members of quorum queues go on.
 ///
-/// Such a broker needs a restart, and the restart needs a permit like any other. Muster counts a stop only
-/// if it has seen the server work before, so the owner has to end that permit.
+/// Such a broker needs a restart, and the restart needs a permit like any other.
 struct PartialFailure {
     let own: NodeID
     let cause: ErlangProblem
@@ -16,25 +15,19 @@ struct PartialFailure {
 
     /// The problem while the clients of other brokers may rely on its members.
     var problem: NodeProblem {
-        NodeProblem(
-            .serverSilent, "the broker runs, but \(cause)",
-            advice: advice(around: NodeProblem.adviceToRestart(own, in: cluster)))
+        NodeProblem(.serverSilent, "the broker runs, but \(cause)", advice: advice())
     }
 
     /// The problem while no client can reach its members, so that they count as stopped.
     var problemWithoutWorkingBroker: NodeProblem {
-        let permit = CommandText(
-            "hold", own.text,
-            options: ["--until-back", "--already-down", "--reason", "crash", "--wait"], of: cluster)
-        return NodeProblem(
+        NodeProblem(
             .serverDown, "the broker runs, but \(cause), and it reaches no working broker",
-            advice: advice(
-                around: "run `\(permit)`, and restart the server if that command succeeds"))
+            advice: advice(permitOptions: ["--already-down", "--reason", "crash"]))
     }
 
-    private func advice(around restart: String) -> String {
-        "check its free disk space. Then \(restart). "
-            + "Afterwards run `\(CommandText("finish", own.text, of: cluster))`"
+    private func advice(permitOptions: [String] = []) -> String {
+        "check its free disk space. Then "
+            + NodeProblem.adviceToRestart(own, in: cluster, options: permitOptions)
     }
 
     /// The groups of the broker, with a report about each member that could be seen.

@@ -34,6 +34,13 @@ package struct CommandText: Hashable, Sendable, CustomStringConvertible {
         return text
     }
 
+    /// `permit`, `finish` or `release` for the claim under which `muster status` lets people repair a node.
+    package static func forRepair(
+        _ command: String, _ node: NodeID, options: [String] = [], of cluster: ClusterID?
+    ) -> CommandText {
+        CommandText(command, node.text, options: ["--name", "repair"] + options, of: cluster)
+    }
+
     package var description: String {
         func quoted(_ words: [String]) -> String {
             words.map { " " + ShellWords.quoted($0) }.joined()

@@ -94,7 +94,7 @@ struct WorkWords {
             state.nodesWithLaggingCopies.map { node in
                 Remedy(
                     "if the copies on \(node) make no progress, restart its server, but only with a permit from",
-                    CommandText("hold", node.text, options: ["--until-back"], of: context.named))
+                    CommandText.forRepair("permit", node, of: context.named))
             }
         case _ where context.serverChecks.isEmpty && !context.symptom.failingNodes.isEmpty:
             context.symptom.failingNodes.map(repairOfTarget)
