@@ -74,7 +74,7 @@ extension Refusal {
     }
 
     /// Whether its reason is `reconciled`.
-    package var isOfReconciliation: Bool { code == .changeNotPermitted && text == "reconciles" }
+    package var isOfReconciliation: Bool { Self.reconciled.isReason(of: self) }
 
     /// The refusal that names all harms; nil if the request accepts each of them.
     package static func of(_ harms: [Harm], without node: NodeID, accepting risks: AcceptedRisks)

@@ -16,48 +16,6 @@ extension Refusal {
     /// The option of a request that sets the refusal aside; nil if there is none.
     package var override: Request.Override? { reason.override }
 
-    /// A code with several reasons is the last one that is not described more exactly.
-    private var reason: any AnyRefusalReason {
-        switch code {
-        case .quorumAfter where text == "held": Self.quorumBesidesHeld
-        case .quorumAfter where text == "apart": Self.votersApart
-        case .floor where text == "nodes": Self.tooFewNodes
-        case .stillInContact where nodes.count < 2: Self.inContactAgain
-        case .storeChanged where text == "data": Self.storeWithData
-        case .storeChanged where text == "leader": Self.storeChangedByLeader
-        case .storeRegressed where text == "leader": Self.storeRegressedByLeader
-        case .storeChanged where !text.isEmpty: Self.otherStore
-        case .identityConflict where group != nil: Self.twoLeaders
-        case .foreign where text.isEmpty: Self.earlierData
-        case .foreign where nodes.count > 1: Self.foreignToMajority
-        case .learnerSlot where text == "readonly": Self.lastLearnerSlot
-        case .learnerSlot where text == "queue": Self.learnerQueue
-        case .stray where text == "votes": Self.votesInStray
-        case .stray where text == "works": Self.strayBesideLeader
-        case .notSeeded where !text.isEmpty: Self.cannotStart
-        case .alreadyMember where text == "address": Self.addressTaken
-        case .superseded where !text.isEmpty: Self.supersededBy
-        case .superseded where !numbers.isEmpty: Self.ended
-        case .disputed where text == "removal": Self.removalContradicted
-        case .blind where text == Blindness.Kind.lag.rawValue: Self.behindTheLog
-        case .outOfRange where !text.isEmpty: Self.tooLarge
-        case .notGone where text == "member": Self.stillMember
-        case .notGone where text == "unseen": Self.maybeMember
-        case .nothingToCancel where nodes.isEmpty && group != nil: Self.noMove
-        case .unsupported where numbers.count == 3: Self.diskTooFull
-        case .quorumAfter where text == "down": Self.neededWhenBack
-        case .changeNotPermitted where isOfReconciliation: Self.reconciled
-        case .protectedQuorum where numbers == [0]: Self.shortOfCopies
-        case .protectedQuorum where !numbers.isEmpty: Self.losesMajority
-        case .protectedCopy where numbers == [1]: Self.missesCopy
-        case .protectedCopy where !numbers.isEmpty: Self.losesCopy
-        case .wrongPermit where text == "boot": Self.bootUnknown
-        case .wrongPermit where numbers == [1]: Self.anothersPermit
-        case .wrongPermit where !numbers.isEmpty: Self.severalPermits
-        default: code.reason
-        }
-    }
-
     // MARK: Words
 
     static func list(_ nodes: [NodeID]) -> String { nodes.map(\.text).joined(separator: " ") }

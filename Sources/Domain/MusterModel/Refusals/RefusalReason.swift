@@ -2,8 +2,8 @@
 /// that sets it aside.
 ///
 /// A refusal is stored as a code with lists of nodes and numbers. Only the reason knows their order:
-/// it takes typed values, and hands them to its sentence. Files named Refusal+… define the reasons.
-package struct RefusalReason<each Value: RefusalValue>: Sendable {
+/// it takes typed values, and hands them to its sentence and to rules. Files named Refusal+… define the reasons.
+package final class RefusalReason<each Value: RefusalValue>: Sendable {
     private let code: Refusal.Code
     private let text: String
     /// The rule behind it; nil if the sentence needs no explanation.
@@ -35,6 +35,16 @@ package struct RefusalReason<each Value: RefusalValue>: Sendable {
         repeat (each values).write(to: &refusal)
         return refusal
     }
+
+    /// Whether the refusal has this reason, and no other one with the same code.
+    package func isReason(of refusal: Refusal?) -> Bool { refusal?.reason === self }
+
+    /// The values of the refusal; nil if it has another reason.
+    package func values(of refusal: Refusal) -> (repeat each Value)? {
+        guard isReason(of: refusal) else { return nil }
+        var values = RefusalValues(refusal)
+        return (repeat (each Value)(reading: &values))
+    }
 }
 
 extension RefusalReason: AnyRefusalReason {
@@ -45,7 +55,7 @@ extension RefusalReason: AnyRefusalReason {
 }
 
 /// A reason with values of any types.
-protocol AnyRefusalReason: Sendable {
+protocol AnyRefusalReason: AnyObject, Sendable {
     /// The rule behind it; nil if the sentence needs no explanation.
     var rule: MembershipRule? { get }
     /// The option of a request that sets it aside; nil: none.

@@ -39,10 +39,9 @@ extension ChangeView {
 
     /// A live line is cut off at the terminal's width, so the progress of a learner comes first.
     private static func brief(_ refusal: Refusal) -> String {
-        guard refusal.code == .notCaughtUp, let node = refusal.nodes.first,
-            refusal.numbers.count >= 2
-        else { return Messages.sentence(refusal) }
-        let (match, commit) = (refusal.numbers[0], refusal.numbers[1])
+        guard let (node, match, commit, _, _) = Refusal.notCaughtUp.values(of: refusal) else {
+            return Messages.sentence(refusal)
+        }
         return match < commit
             ? "\(node) has entry \(match) of \(commit)" : "\(node) has to keep up for longer"
     }

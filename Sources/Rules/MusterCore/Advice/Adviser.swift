@@ -151,7 +151,7 @@ struct Adviser: ComponentWithAllocator {
                 Advice(.replace(node: node, with: $0.key), to: "replace \(name) by \($0.key.text)")
             }
             return replacements.first(where: wouldBeAccepted).map { [$0] } ?? []
-        case .storeChanged where refusal.text.isEmpty:
+        case .storeChanged where Refusal.storeChanged.isReason(of: refusal):
             return [adviceOnLostDisk(of: node)]
                 + (nodes[node]?.blank == false
                     ? adviceToAddVoter(in: DiskDependents(cluster).groupsRelying(on: node)) : [])

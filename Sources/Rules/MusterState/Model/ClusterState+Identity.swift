@@ -41,7 +41,8 @@ extension ClusterState {
             return nil
         }
         guard nodeState.blank else {
-            return nodeState.regressed?.text.isEmpty == false ? nodeState.regressed : nil
+            return Refusal.storeRegressedByLeader.isReason(of: nodeState.regressed)
+                ? nodeState.regressed : nil
         }
         let hasData = nodeState.groups.contains { $0.applied != nil }
         return hasData ? .storeChangedByLeader(nodeState.identity.node) : nil

@@ -40,9 +40,10 @@ struct BeliefJudge {
     private var wronglySuspectedLogs: [Judgement] {
         world.reference.newest.compactMap { event in
             guard case .node(.refused(let node, let store, let refusal)) = event,
-                refusal.code == .storeRegressed, refusal.numbers.count == 2
+                let (_, lastEntry, heldEntry) = Refusal.storeRegressed.values(of: refusal)
+                    ?? Refusal.storeRegressedByLeader.values(of: refusal)
             else { return nil }
-            let (last, held) = (refusal.numbers[0], refusal.numbers[1])
+            let (last, held) = (lastEntry.value, heldEntry.value)
             let start = world.state.nodes[node]?.identity.start ?? Incarnation(0)
             let isShort = world.shortLogs[store]?.contains { log in
                 log.group == refusal.group && log.left <= last && held <= log.held
@@ -63,7 +64,8 @@ struct BeliefJudge {
         }
         // A lie may cause a suspicion, but `believedLie` checks that it costs no data.
         if let liar = world.options.liars?.member,
-            refusal.text == "leader" || world.machineIndex(of: node) == liar
+            Refusal.storeRegressedByLeader.isReason(of: refusal)
+                || world.machineIndex(of: node) == liar
         {
             return .falseReports
         }
