@@ -26,7 +26,7 @@ struct ClusterMetricsTests {
             role: .voter, blank: false, engine: nil, address: "", zone: "", groupsVersion: 1,
             groups: [])
         var node = NodeState(up, at: .zero)
-        node.problems = [NodeProblem(.serverDown, "no answer")]
+        node.problems = [NodeProblem(untyped: .serverDown, "no answer")]
         node.ordinaryHolds[nil] = Claim(
             since: .zero, until: until, principal: try Principal("lia"), reason: "")
         state.nodes[id] = node

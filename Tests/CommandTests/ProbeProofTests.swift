@@ -71,10 +71,11 @@ struct ProbeProofTests {
     }
 
     @Test func `the probes replace a permit only if Muster cannot see a server`() throws {
-        let refused = state { $0.problems = [NodeProblem(.accessRefused, "no user")] }
+        let refused = state { $0.problems = [NodeProblem(untyped: .accessRefused, "no user")] }
         #expect(try proof(third: Self.pod(2), state: refused).isOnlyProof)
         let down = try proof(
-            third: Self.pod(2), state: state { $0.problems = [NodeProblem(.serverDown, "gone")] })
+            third: Self.pod(2),
+            state: state { $0.problems = [NodeProblem(untyped: .serverDown, "gone")] })
         #expect(try !down.isOnlyProof && !mayStopFirst(down))
     }
 }

@@ -6,8 +6,8 @@ import Testing
 
 /// Which problems of its node an agent publishes, and when.
 struct AgentProblemTests {
-    private static let full = NodeProblem(.diskFull, "5 MB are free")
-    private static let silent = NodeProblem(.serverSilent, "no answer")
+    private static let full = NodeProblem(untyped: .diskFull, "5 MB are free")
+    private static let silent = NodeProblem(untyped: .serverSilent, "no answer")
 
     private static func told(_ world: AgentWorld) -> [[NodeProblem]] {
         world.facts.compactMap {
@@ -43,7 +43,7 @@ struct AgentProblemTests {
         #expect(Self.told(world) == [[Self.full]])
         Self.publishView(to: &world, 1)
         // A changed number is no news.
-        world.observation.problems = [NodeProblem(.diskFull, "4 MB are free")]
+        world.observation.problems = [NodeProblem(untyped: .diskFull, "4 MB are free")]
         Self.wait(&world, seconds: 90)
         #expect(Self.told(world).count == 1)
         world.observation.problems = []
@@ -52,8 +52,8 @@ struct AgentProblemTests {
     }
 
     @Test func `what prevents a start is announced, replaced without a gap, and ends at once`() {
-        let first = NodeProblem(.hookMissing, "no startMember").preventingStart
-        let second = NodeProblem(.addressWrong, "another machine").preventingStart
+        let first = NodeProblem(untyped: .hookMissing, "no startMember").preventingStart
+        let second = NodeProblem(untyped: .addressWrong, "another machine").preventingStart
         var world = AgentWorld()
         world.observation.problems = [first, Self.full]
         world.begin()
@@ -104,11 +104,29 @@ struct AgentProblemTests {
         #expect(Self.told(world) == [[Self.full], []])
     }
 
+    @Test func `new words for a problem are published only if they last`() {
+        func problem(_ advice: String) -> NodeProblem {
+            NodeProblem(.alarm, kind: "split", "it is cut off", advice: advice)
+        }
+        var world = AgentWorld()
+        world.begin()
+        world.observation.problems = [problem("wait")]
+        Self.wait(&world, seconds: 10)
+        Self.publishView(to: &world, 1)
+        for count in 1...20 {
+            world.observation.problems = [problem(String(repeating: "x", count: count))]
+            Self.wait(&world, seconds: 1)
+        }
+        world.observation.problems = [problem("restart it")]
+        Self.wait(&world, seconds: 10)
+        #expect(Self.told(world) == [[problem("wait")], [problem("restart it")]])
+    }
+
     @Test func `a reason whose words always change is published before the announcement`() {
         var world = AgentWorld()
         for count in 1...8 {
             let text = "observe fails in /tmp/" + String(repeating: "x", count: count)
-            world.give(.notObserved(NodeProblem(.unobserved, text)))
+            world.give(.notObserved(NodeProblem(.unobserved, kind: "observationFailed", text)))
             world.now += .seconds(1)
         }
         world.settle(steps: 200)

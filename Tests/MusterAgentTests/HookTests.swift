@@ -295,6 +295,21 @@ struct HookTests {
         }
     }
 
+    @Test func `an alarm is a text or an object`() async throws {
+        try await TemporaryFolder.with { folder in
+            let alarm =
+                #"{"kind":"damaged","subjects":["orders"],"text":"it is damaged","advice":"restore it","#
+                + #""measurements":[{"name":"blocks","value":"3"}]}"#
+            try folder.program("observe", #"echo '{"blank":false,"alarms":["full",\#(alarm)]}'"#)
+            let executor = HookExecutor(folder: try HookFolder(folder.path), data: folder.path)
+            let typed = NodeProblem(
+                .alarm, kind: "damaged", about: ["orders"], measured: [.init("blocks", 3)],
+                "it is damaged", advice: "restore it")
+            let alarms = try await executor.observe().problems.filter { $0.code == .alarm }
+            #expect(alarms == [NodeProblem(untyped: .alarm, "full"), typed])
+        }
+    }
+
     @Test func `a command without a program is unsupported`() async throws {
         try await TemporaryFolder.with { folder in
             let outcome = try await run(folder, work())

@@ -28,15 +28,16 @@ import Testing
 
     @Test func `a silent node or a stopped server is no broken link`() {
         #expect(reports { $0.liveness = .suspect } == [[], []])
-        #expect(reports { $0.problems = [NodeProblem(.serverDown, "stopped")] } == [[], []])
+        #expect(
+            reports { $0.problems = [NodeProblem(untyped: .serverDown, "stopped")] } == [[], []])
     }
 
     @Test(arguments: [true, false])
     func `a contact ends the report at once only if the other server was away`(wasAway: Bool) {
         var (watch, members) = (LinkWatch(), MembersView())
-        var problem = NodeProblem(.other, "its server cannot reach n3")
+        var problem = NodeProblem(untyped: .other, "its server cannot reach n3")
         problem.unreached = [other]
-        let failures = wasAway ? [NodeProblem(.serverDown, "stopped")] : []
+        let failures = wasAway ? [NodeProblem(untyped: .serverDown, "stopped")] : []
         for (node, problems) in [(own, [problem]), (other, failures)] {
             var record = MemberRecord.zero
             (record.node, record.membership, record.liveness) = (node, .member, .up)
@@ -52,7 +53,7 @@ import Testing
     }
 
     @Test func `a restart at either end does not withdraw the report`() {
-        var problem = NodeProblem(.other, "its server cannot reach n3")
+        var problem = NodeProblem(untyped: .other, "its server cannot reach n3")
         problem.unreached = [other]
         #expect(reports { $0.problems = [problem] } == [[other], [other]])
         #expect(reports { ($0.problems, $0.liveness) = ([problem], .down) } == [[other], [other]])

@@ -58,7 +58,7 @@ struct StopAnswerTests {
         ask(StopQuestion(asked: asked, needsCheck: false))
         world.settle()
         #expect(heartbeat?.answer?.server == .running && heartbeat?.answer?.check == nil)
-        world.observation.problems = [NodeProblem(.serverDown, "it does not run")]
+        world.observation.problems = [NodeProblem(untyped: .serverDown, "it does not run")]
         world.wait(world.loop.settings.observationInterval)
         #expect(heartbeat?.answer?.server == .stopped)
         ask(nil)

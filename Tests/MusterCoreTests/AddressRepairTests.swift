@@ -12,7 +12,8 @@ struct AddressRepairTests {
     private var pending: IssuedCommand? { scene.state.nodes[node]?.addressCorrection?.outstanding }
 
     private mutating func report(_ change: NodeProblem.AddressChange) {
-        var problem = NodeProblem(.addressWrong, group: ReportScene.group, "it listens elsewhere")
+        var problem = NodeProblem(
+            untyped: .addressWrong, group: ReportScene.group, "it listens elsewhere")
         problem.addressChange = change
         var report = GroupsReport(observer: VotingGroup.identity(node), groups: [])
         report.problems = [problem]

@@ -63,10 +63,13 @@ struct AssessmentTests {
             "orders-1 is damaged in 3 places", "orders-1 is damaged in 17 places",
             "orders-2 is damaged in 3 places",
         ]
-        #expect(texts.map { NodeProblem(.alarm, $0) }.limited.map(\.text) == [texts[0], texts[2]])
         #expect(
-            ![NodeProblem(.alarm, "full", advice: "wait")].areSame(as: [
-                NodeProblem(.alarm, "full", advice: "compact it")
+            texts.map { NodeProblem(untyped: .alarm, $0) }.limited.map(\.text) == [
+                texts[0], texts[2],
+            ])
+        #expect(
+            ![NodeProblem(untyped: .alarm, "full", advice: "wait")].areSame(as: [
+                NodeProblem(untyped: .alarm, "full", advice: "compact it")
             ]))
     }
 }

@@ -4,7 +4,7 @@ import Testing
 /// People run the commands of an advice as they are printed.
 struct LongAdviceTests {
     private func limited(_ advice: String) -> String? {
-        [NodeProblem(.other, "a member has stopped", advice: advice)].limited.first?.advice
+        [NodeProblem(untyped: .other, "a member has stopped", advice: advice)].limited.first?.advice
     }
 
     @Test func `commands with the longest names are kept`() {

@@ -6,8 +6,9 @@ import Testing
 /// What a manager records of the problems that agents report.
 struct NodeProblemTests {
     private static let node = VotingGroup.name(1)
-    private static let full = NodeProblem(.diskFull, "5 MB of 100 MB are free", advice: "free some")
-    private static let silent = NodeProblem(.serverSilent, "no answer")
+    private static let full = NodeProblem(
+        untyped: .diskFull, "5 MB of 100 MB are free", advice: "free some")
+    private static let silent = NodeProblem(untyped: .serverSilent, "no answer")
 
     private static func decide(
         _ problems: [NodeProblem]?, in state: inout ClusterState, after time: Duration,
@@ -57,7 +58,7 @@ struct NodeProblemTests {
     @Test func `a report cannot fill the journal`() {
         let long = String(repeating: "é", count: 9000)
         let many = (0..<40).map { number in
-            NodeProblem(.other, String(repeating: "x", count: number) + long, advice: long)
+            NodeProblem(untyped: .other, String(repeating: "x", count: number) + long, advice: long)
         }
         var state = VotingGroup(count: 3, healthy: 7, desired: 3).state
         #expect(Self.decide(many + [Self.silent], in: &state, after: .seconds(1)).count == 1)

@@ -8,7 +8,7 @@ struct PartialFailureTests {
     private let names = (0..<3).map(VotingGroup.name)
 
     private mutating func fail(_ nodes: Int..., keepsVoting: Bool = true) {
-        var problem = NodeProblem(.serverSilent, "it serves no clients")
+        var problem = NodeProblem(untyped: .serverSilent, "it serves no clients")
         problem.keepsVoting = keepsVoting
         for node in nodes { world.state.nodes[names[node]]?.problems.append(problem) }
     }

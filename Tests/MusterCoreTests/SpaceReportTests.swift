@@ -16,7 +16,9 @@ import Testing
     @Test(arguments: [NodeProblem.Code.diskFull, .noSpace, .serverDown])
     mutating func `an empty node gets replicas unless it lacks space`(code: NodeProblem.Code) {
         world.add(.init(zone: "a", reportsSpace: false))
-        world.state.nodes.update(VotingGroup.name(6)) { $0.problems = [NodeProblem(code, "")] }
+        world.state.nodes.update(VotingGroup.name(6)) {
+            $0.problems = [NodeProblem(untyped: code, "")]
+        }
         world.run(minutes: 1)
         #expect(world.moves.isEmpty == (code != .serverDown))
     }

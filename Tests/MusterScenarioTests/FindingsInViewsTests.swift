@@ -91,8 +91,9 @@ import Testing
     @Test func `servers that wait for a dead machine are no second finding, and get no start`()
         throws
     {
-        let starting = NodeProblem(.serverDown, "it starts", advice: "wait")
-        var waiting = NodeProblem(.serverDown, "it starts, and waits", advice: "leave it running")
+        let starting = NodeProblem(untyped: .serverDown, "it starts", advice: "wait")
+        var waiting = NodeProblem(
+            untyped: .serverDown, "it starts, and waits", advice: "leave it running")
         waiting.awaited = [n3]
         var scene = IncidentScene()
         try scene.play([
@@ -107,7 +108,8 @@ import Testing
     @Test func `groups shows an alarm that blocks writes`() throws {
         var scene = IncidentScene()
         try scene.play([
-            "\(IncidentScene.threeVoters)", .report(NodeProblem(.noSpace, "full"), on: "n3"),
+            "\(IncidentScene.threeVoters)",
+            .report(NodeProblem(untyped: .noSpace, "full"), on: "n3"),
         ])
         let group = GroupView.all(ClusterSnapshot(scene.world.state)).first?.resultValue
         #expect(group?["troubleLabel"] == .text("an alarm blocks writes"))

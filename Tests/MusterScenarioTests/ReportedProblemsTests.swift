@@ -27,7 +27,8 @@ import Testing
         }
         #expect(loss().contains("start n2 n3 again"))
         let problem = NodeProblem(
-            .other, group: GroupID(unchecked: "g1"), "it is half deleted", advice: "delete it")
+            untyped: .other, group: GroupID(unchecked: "g1"), "it is half deleted",
+            advice: "delete it")
         runner.world.state.nodes.update(NodeID(unchecked: "n3")) { $0.problems = [problem] }
         #expect(
             loss().contains("missing: n2 n3; n3: it is half deleted; delete it; start n2 again;"))
@@ -42,7 +43,7 @@ import Testing
         _ = try runner.run("cluster n1 n2 n3 groups g1\nwait 10s")
         for node in ["n2", "n3"] {
             runner.world.state.nodes.update(NodeID(unchecked: node)) {
-                $0.problems = [NodeProblem(.other, "edit \(node)/zoo.cfg")]
+                $0.problems = [NodeProblem(untyped: .other, "edit \(node)/zoo.cfg")]
             }
         }
         let world = runner.world

@@ -130,7 +130,7 @@ extension ScriptRunner {
         }
         let code = words.dropFirst().first.flatMap(NodeProblem.Code.init) ?? .serverDown
         let text = code == .serverDown ? "it does not run" : "something is wrong"
-        let problem = NodeProblem(code, group: third.map { GroupID(unchecked: $0) }, text)
+        let problem = NodeProblem(untyped: code, group: third.map { GroupID(unchecked: $0) }, text)
         let problems = words.last == "over" ? [] : [problem]
         world.take(
             .fact(.groupObserved(GroupsReport(observer: own, groups: [], problems: problems))))

@@ -268,7 +268,9 @@ struct ScriptRunner {
     }
 
     private static func obstacles(_ codes: [String]) -> [NodeProblem] {
-        codes.map { NodeProblem(NodeProblem.Code(rawValue: $0) ?? .other, $0).preventingStart }
+        codes.map {
+            NodeProblem(untyped: NodeProblem.Code(rawValue: $0) ?? .other, $0).preventingStart
+        }
     }
 
     mutating func announce(_ name: NodeID) {

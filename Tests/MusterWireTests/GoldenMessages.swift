@@ -50,6 +50,7 @@ enum GoldenMessages {
             ("nodeUp.later", .nodeUp(Sample.upLater)),
             ("nodeUp.unable", .nodeUp(Sample.upUnable)),
             ("groupObserved.limits", .groupObserved(Sample.limits)),
+            ("groupObserved.typedProblem", .groupObserved(Sample.typedProblem)),
             ("nodeGroups", .nodeGroups(identity, version: 4, Sample.listed)),
             ("nodeStopping", .nodeStopping(identity)),
             ("nodeReportedDown", .nodeReportedDown(opinion)),

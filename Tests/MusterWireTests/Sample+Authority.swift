@@ -11,7 +11,7 @@ extension Sample {
         executor: identity, require: nil, notAfter: moment, attempt: 1)
 
     static let authorityEvents: [Event] = {
-        var problem = NodeProblem(.addressWrong, "the list has another address")
+        var problem = NodeProblem(untyped: .addressWrong, "the list has another address")
         problem.addressChange = .server
         var match = LogMatch(group: group, index: LogIndex(90), term: Term(5))
         match.ownWord = LogIndex(88)

@@ -60,7 +60,7 @@ extension Sample {
     }()
 
     static let partialFailureState: ClusterState = {
-        var problem = NodeProblem(.serverSilent, "it serves no clients")
+        var problem = NodeProblem(untyped: .serverSilent, "it serves no clients")
         problem.keepsVoting = true
         var state = onsetState
         state.nodes[n1]?.problems = [problem]
@@ -68,7 +68,7 @@ extension Sample {
     }()
 
     static let electionState: ClusterState = {
-        var problem = NodeProblem(.alarm, "it lacks memory")
+        var problem = NodeProblem(untyped: .alarm, "it lacks memory")
         (problem.awaited, problem.blocksWrites) = ([n2], true)
         var state = onsetState
         state.nodes[n1]?.problems = [problem]

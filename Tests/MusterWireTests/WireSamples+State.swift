@@ -169,8 +169,8 @@ extension Sample {
     static let move = Move(change: sagaRollingBack, why: .lost)
 
     static let problem = NodeProblem(
-        .noSpace, group: g1, "the quota is used up", advice: "raise it", since: time(3))
-    static let problemLeast = NodeProblem(.diskSlow, "")
+        untyped: .noSpace, group: g1, "the quota is used up", advice: "raise it", since: time(3))
+    static let problemLeast = NodeProblem(untyped: .diskSlow, "")
 
     /// What the first release did not know.
     static let laterState: ClusterState = {

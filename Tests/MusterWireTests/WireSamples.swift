@@ -56,7 +56,9 @@ enum Sample {
 
     static let upUnable: NodeUp = {
         var up = upLeast
-        up.problems = [NodeProblem(.hookMissing, "there is no startMember").preventingStart]
+        up.problems = [
+            NodeProblem(untyped: .hookMissing, "there is no startMember").preventingStart
+        ]
         return up
     }()
 
@@ -99,10 +101,18 @@ enum Sample {
 
     /// The number is an upper limit, and the removal of the node has a cost.
     static let limits: GroupsReport = {
-        var (group, problem) = (sized, NodeProblem(.other, "a stream loses a replica"))
+        var (group, problem) = (sized, NodeProblem(untyped: .other, "a stream loses a replica"))
         (group.isAtMost, problem.followsRemoval) = (true, true)
         return GroupsReport(observer: identity, groups: [group], problems: [problem])
     }()
+
+    static let typedProblem = GroupsReport(
+        observer: identity, groups: [],
+        problems: [
+            NodeProblem(
+                .diskFull, kind: "fileSystemFull", about: ["/data"],
+                measured: [.init("freeBytes", 4096)], "the file system of /data is full")
+        ])
 
     static let commandID = CommandID(
         sequence: SequenceNumber(1844), index: 2, prefix: 0x2D71_0000_0000_4881)

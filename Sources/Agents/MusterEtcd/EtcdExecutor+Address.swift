@@ -75,12 +75,14 @@ extension EtcdExecutor {
         let listed = "etcd's list has the address \(me.peers.joined(separator: " "))"
         guard await isListening(options.peer) else {
             return wrongAddress(
+                "listensNowhere",
                 "\(listed) for this member, but the member listens neither there nor at \(options.peer)",
                 advice: "correct --etcd-peer")
         }
         let text = "\(listed) for this member, but the member listens at \(options.peer)"
         if !hasLeader {
             return wrongAddress(
+                "misaddressedWithoutLeader",
                 text + "; the list can be corrected only while etcd has a leader",
                 advice:
                     Self.adviceWithoutLeader)
@@ -89,6 +91,7 @@ extension EtcdExecutor {
             // Before 3.5.31 and 3.6.12, etcd's list then has a voter that Raft does not count, and
             // that cannot be promoted.
             return wrongAddress(
+                "misaddressedLearner",
                 "\(listed) for this learner, but the learner listens at \(options.peer), and the address "
                     + "of a learner is not corrected",
                 advice:
@@ -97,6 +100,7 @@ extension EtcdExecutor {
         }
         let hasMoved = KnownAddress(in: folder.path).hasMoved(to: options.peer, listed: me.peers)
         var problem = wrongAddress(
+            "misaddressed",
             text,
             advice: hasMoved
                 ? "the server has moved, and `etcdctl member update` corrects the list"
@@ -166,6 +170,7 @@ extension EtcdExecutor {
         if gone.isEmpty { return nil }
         // All members that have moved say the same, so that they share a finding.
         return wrongAddress(
+            "membersMoved",
             "etcd has another address than before. It looks for its members at their earlier addresses, "
                 + "and nobody is at \(gone.sorted().joined(separator: " "))",
             advice: Self.adviceWithoutLeader)
@@ -174,8 +179,8 @@ extension EtcdExecutor {
     private static let adviceWithoutLeader =
         "give it its old address back. If that is impossible for a majority, the cluster needs a forced recovery on only one member"
 
-    private func wrongAddress(_ text: String, advice: String) -> NodeProblem {
-        NodeProblem(.addressWrong, group: options.group, text, advice: advice)
+    private func wrongAddress(_ kind: ProblemKind, _ text: String, advice: String) -> NodeProblem {
+        NodeProblem(.addressWrong, kind: kind, group: options.group, text, advice: advice)
     }
 
     /// Writes this member's address to etcd's list.

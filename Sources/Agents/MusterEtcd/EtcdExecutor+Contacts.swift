@@ -89,7 +89,7 @@ extension EtcdExecutor {
         let answered = state.withLock { $0.answered }
         return members.filter { ages[$0.id] != nil && !answered.contains($0.id) }.map { member in
             NodeProblem(
-                .unobserved, group: options.group,
+                .unobserved, kind: "clientURLUnanswered", about: [member.hex], group: options.group,
                 "the member \(member.hex) (\(member.name)) answers the leader, but not HTTP requests "
                     + "at \(member.clients.joined(separator: ", "))",
                 advice: "start its agent with --etcd-advertise URL")

@@ -31,7 +31,7 @@ extension EtcdExecutor {
         let data = await BlockingThread.run { [folder] in EtcdData(in: folder.path) }
         guard data.runningOwners.contains(owner) else { return nil }
         return NodeProblem(
-            .unobserved, group: options.group,
+            .unobserved, kind: "serverAtOtherURL", about: [options.endpoint], group: options.group,
             "etcd runs on this node's data, but does not listen at \(options.endpoint)",
             advice:
                 "check etcd's --listen-client-urls, because clients cannot reach it there either; "

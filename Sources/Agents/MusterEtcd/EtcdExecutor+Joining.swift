@@ -54,7 +54,7 @@ struct EtcdVersion: Hashable, Sendable, CustomStringConvertible {
     var unknown: NodeProblem? {
         if major == 3 && Self.known.contains(minor) { return nil }
         return NodeProblem(
-            .other,
+            .other, kind: "releaseUnknown", about: ["\(self)"],
             "this agent does not know the functions of etcd \(self), only those of "
                 + "3.\(Self.known.lowerBound) to 3.\(Self.known.upperBound)",
             advice: "run one of these, or a Muster that knows this one")

@@ -14,16 +14,18 @@ extension EtcdExecutor {
         switch failure {
         case .garbled(let reason) where reason.contains("its certificate is not trusted"):
             return NodeProblem(
-                .certificateInvalid, group: options.group, text,
+                .certificateInvalid, kind: "certificateUntrusted", group: options.group, text,
                 advice: "renew the certificate, or correct --tls-authority")
         case .garbled where failure.isTimeout:
             return NodeProblem(
-                .serverSilent, group: options.group, text,
+                .serverSilent, kind: "serverSilent", group: options.group, text,
                 advice:
                     "read this server's output, and restart it. If most members are down, start "
                     + "them first, because a restarted etcd does not answer without a majority"
             )
-        default: return NodeProblem(.other, group: options.group, text)
+        default:
+            return NodeProblem(
+                .other, kind: "callFailed", about: [what], group: options.group, text)
         }
     }
 
@@ -72,7 +74,8 @@ extension EtcdExecutor {
             running[0].cluster != known
         else { return nil }
         return NodeProblem(
-            .serverSilent, group: options.group,
+            .serverSilent, kind: "foreignData", about: [String(running[0].cluster, radix: 16)],
+            group: options.group,
             "etcd does not answer, because it runs on the data of another cluster, as after a restore: "
                 + "its cluster ID is \(String(running[0].cluster, radix: 16)), not \(String(known, radix: 16))",
             advice:
@@ -122,7 +125,8 @@ extension EtcdExecutor {
         {
             problems.append(
                 NodeProblem(
-                    .diskSlow, group: options.group,
+                    .diskSlow, kind: "writesSlow", measured: [.init("writeMilliseconds", time)],
+                    group: options.group,
                     "a write of etcd to its disk takes \(time) ms on average",
                     advice: "give etcd a faster disk, or one of its own"))
         }
@@ -145,9 +149,12 @@ extension EtcdExecutor {
             found.append(
                 days < 0
                     ? NodeProblem(
-                        .certificateInvalid, "\(name) has expired", advice: "renew it")
+                        .certificateInvalid, kind: "certificateExpired", about: [name],
+                        "\(name) has expired", advice: "renew it")
                     : NodeProblem(
-                        .certificateExpiring, "\(name) expires in \(days) days", advice: "renew it")
+                        .certificateExpiring, kind: "certificateExpiring", about: [name],
+                        measured: [.init("daysLeft", days)], "\(name) expires in \(days) days",
+                        advice: "renew it")
             )
         }
         if let path = options.security.certificate,

@@ -11,7 +11,8 @@ extension EtcdExecutor {
     /// A member works without hooks, so their lack matters only once it leaves.
     static var warningWithoutHooks: NodeProblem {
         var warning = NodeProblem(
-            .hookMissing, "the agent has no hook startMember, so the node cannot join again",
+            .hookMissing, kind: "hookAbsent", about: ["startMember"],
+            "the agent has no hook startMember, so the node cannot join again",
             advice: "if it is to return, \(adviceWithoutHooks)")
         warning.followsRemoval = true
         return warning
@@ -22,7 +23,8 @@ extension EtcdExecutor {
         guard let hooks = await localHooks() else {
             return [
                 NodeProblem(
-                    .hookMissing, "the agent has no hooks, so it cannot start etcd",
+                    .hookMissing, kind: "noHooks",
+                    "the agent has no hooks, so it cannot start etcd",
                     advice: Self.adviceWithoutHooks)
             ]
         }
@@ -76,12 +78,17 @@ extension EtcdExecutor {
         switch await ListenAddress(host: host, port: port, within: options.limit) {
         case .usable: return nil
         case .unknown:
-            return NodeProblem(.addressWrong, "the name \(host) is not found", advice: advice)
+            return NodeProblem(
+                .addressWrong, kind: "hostUnknown", about: [host], "the name \(host) is not found",
+                advice: advice)
         case .elsewhere:
-            return NodeProblem(.addressWrong, "\(host) is not this machine", advice: advice)
+            return NodeProblem(
+                .addressWrong, kind: "hostElsewhere", about: [host], "\(host) is not this machine",
+                advice: advice)
         case .taken:
             return NodeProblem(
-                .wrongServer, "another server or connection uses the address of \(option), \(url)",
+                .wrongServer, kind: "addressTaken", about: [url],
+                "another server or connection uses the address of \(option), \(url)",
                 advice:
                     "if `ss -ltnp` shows a server there, stop it or correct \(option); otherwise wait a minute"
             )

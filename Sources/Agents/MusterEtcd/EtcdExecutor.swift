@@ -184,13 +184,13 @@ package final class EtcdExecutor: Executor {
         }
         guard let url = peerPorts.closedURL else {
             return NodeProblem(
-                .serverDown, group: options.group, silence,
+                .serverDown, kind: "serverAbsent", group: options.group, silence,
                 advice:
                     "start etcd; if it ends again, its log says why. An error about its WAL or database, "
                     + "or a panic about tocommit, means that its data is damaged or was set back")
         }
         return NodeProblem(
-            .serverDown, group: options.group,
+            .serverDown, kind: "serverAbsent.peerPortClosed", group: options.group,
             "\(silence), and this machine cannot connect to the peer port of any other member, such as \(url). "
                 + "They answer at their client port, so a firewall probably blocks the peer port",
             advice: "open the peer port between this machine and the others, and then start etcd")
@@ -242,7 +242,7 @@ package final class EtcdExecutor: Executor {
             found = try await client.bindings(source, options.prefix, of: members)
             problems += found.invalid.prefix(8).map { key in
                 NodeProblem(
-                    .other, group: options.group,
+                    .other, kind: "bindingInvalid", about: [key], group: options.group,
                     "the key \(JSONExcerpt.quoted(key.cut(toBytes: 100))) in etcd is not valid and "
                         + "is ignored", advice: "delete it in etcd")
             }
@@ -307,7 +307,8 @@ package final class EtcdExecutor: Executor {
             if bound.store != identity.store {
                 view.problems.append(
                     NodeProblem(
-                        .wrongServer, group: options.group,
+                        .wrongServer, kind: "memberOfOtherDisk", about: [me.hex, "\(bound.store)"],
+                        group: options.group,
                         "etcd's member \(me.hex) belongs to the disk \(bound.store), but this disk "
                             + "is \(identity.store)",
                         advice:

@@ -21,7 +21,8 @@ struct EtcdLogin {
                 "etcd denies the agent's user \(user) a permission that the agent needs"
             case let user?: "etcd refuses the login of the agent's user \(user): \(failure)"
             }
-        return NodeProblem(.accessRefused, group: options.group, text, advice: Self.advice)
+        return NodeProblem(
+            .accessRefused, kind: "loginRefused", group: options.group, text, advice: Self.advice)
     }
 
     /// The warning if the agent's user may not change members; nil if it may, or if etcd does not tell.
@@ -36,7 +37,7 @@ struct EtcdLogin {
         } catch {
             guard error.isLackOfPermission else { return nil }
             return NodeProblem(
-                .other,
+                .other, kind: "roleMissing", about: [user],
                 "Muster cannot add or remove members, because the agent's user \(user) lacks etcd's role root",
                 advice: "unless Muster only observes, run `etcdctl user grant-role \(user) root`, "
                     + "or \(Self.advice)")

@@ -81,7 +81,9 @@ package final class EtcdNode: Executor {
             return .unavailable("\(error)")
         }
         return .blocked(
-            NodeProblem(.wrongServer, group: etcd.options.group, reason, advice: advice))
+            NodeProblem(
+                .wrongServer, kind: "otherServer", group: etcd.options.group, reason, advice: advice
+            ))
     }
 
     /// As `Executor` has it.

@@ -28,13 +28,16 @@ final class EtcdPeerCertificates: Sendable {
         let advice = "renew the certificate in etcd's --peer-cert-file; \(Self.renewal)"
         if left < .zero {
             return NodeProblem(
-                isAlone ? .certificateExpiring : .certificateInvalid,
+                isAlone ? .certificateExpiring : .certificateInvalid, kind: "certificateExpired",
+                about: [name],
                 "\(name) has expired, so no member can open a new connection to it", advice: advice)
         }
         let days = Int(left / .seconds(86400))
         guard days < EtcdExecutor.expiryDays else { return nil }
         let time = days == 0 ? "less than a day" : days == 1 ? "1 day" : "\(days) days"
-        return NodeProblem(.certificateExpiring, "\(name) expires in \(time)", advice: advice)
+        return NodeProblem(
+            .certificateExpiring, kind: "certificateExpiring", about: [name],
+            measured: [.init("daysLeft", days)], "\(name) expires in \(time)", advice: advice)
     }
 
     /// The problem if the node's server does not answer, and its certificate has expired.
@@ -42,7 +45,7 @@ final class EtcdPeerCertificates: Sendable {
         guard let left = await ownTimeLeft(ageMax: Self.shortInterval, now: now), left < .zero
         else { return nil }
         return NodeProblem(
-            .serverSilent, group: options.group,
+            .serverSilent, kind: "peerCertificateRefused", group: options.group,
             "etcd at \(options.endpoint) does not answer, and its peer certificate has expired, so the "
                 + "other members refuse it",
             advice: "renew the certificate in etcd's --peer-cert-file; \(Self.renewal)")

@@ -15,7 +15,8 @@ final class EtcdReadditionCheck: Sendable {
             return nil
         }
         return NodeProblem(
-            .other, group: group,
+            .other, kind: "addedAgainWithOldData", about: ["\(finding.added.nameByID)"],
+            group: group,
             "etcd cannot start: it was removed and added again as \(finding.added.nameByID), but still has "
                 + "the data of the removed member \(String(owner, radix: 16))",
             advice:

@@ -44,7 +44,7 @@ final class EtcdRevisionCheck: Sendable {
             : "`muster replace \(node) --with \(node) --cluster \(cluster)` gives it the data of the leader, "
                 + "so first transfer the leadership to a member without this problem"
         return NodeProblem(
-            .corrupt, group: group,
+            .corrupt, kind: "writesMissing", about: ["\(finding.other)"], group: group,
             "its etcd lacks writes that \(finding.other) has: it has a lower revision after the same entries",
             advice: advice)
     }

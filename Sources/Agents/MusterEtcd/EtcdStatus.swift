@@ -43,7 +43,9 @@ struct EtcdStatus: Hashable, Sendable {
             // An alarm has the form `memberID:12 alarm:NOSPACE`.
             let alarm = error.split(separator: " ").first { $0.hasPrefix("alarm:") }?.dropFirst(6)
             guard let alarm else {
-                return NodeProblem(.alarm, group: group, "etcd says: \(error.cut(toBytes: 300))")
+                return NodeProblem(
+                    .alarm, kind: "statusError", group: group,
+                    "etcd says: \(error.cut(toBytes: 300))")
             }
             let text = "etcd's alarm \(alarm.description.cut(toBytes: 100)) is on"
             // Every member lists the alarms of all members.
@@ -51,7 +53,7 @@ struct EtcdStatus: Hashable, Sendable {
             return switch alarm {
             case "NOSPACE":
                 NodeProblem(
-                    .noSpace, group: group,
+                    .noSpace, kind: "quotaUsedUp", group: group,
                     text + ": its space is used up, and it accepts no writes",
                     advice:
                         "free space with `etcdctl compact REVISION` (`etcdctl endpoint status -w json` "
@@ -59,13 +61,14 @@ struct EtcdStatus: Hashable, Sendable {
                         + "--quota-backend-bytes, then run `etcdctl alarm disarm`")
             case "CORRUPT":
                 NodeProblem(
-                    isOwn ? .corrupt : .alarm, group: group,
+                    isOwn ? .corrupt : .alarm, kind: "dataDiffers", group: group,
                     text + ": the data of the members differs",
                     advice:
                         "etcd adds no member while it is on, so remove the member whose data is wrong "
                         + "(`etcdctl endpoint hashkv --cluster` compares them), then run "
                         + "`etcdctl alarm disarm`, and then add a node")
-            default: NodeProblem(.alarm, group: group, text)
+            default:
+                NodeProblem(.alarm, kind: "engineAlarm", about: [String(alarm)], group: group, text)
             }
         }
     }

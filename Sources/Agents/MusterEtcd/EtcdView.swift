@@ -59,7 +59,8 @@ struct EtcdView: Sendable {
     var problemsOfUnstartedMembers: [NodeProblem] {
         others.filter { $0.name.isEmpty && bindings[$0.id] == nil }.prefix(4).map { member in
             var problem = NodeProblem(
-                .other, group: report.group,
+                .other, kind: "memberNeverStarted", about: ["\(node(of: member))"],
+                group: report.group,
                 "\(node(of: member)) was added to etcd with the peer URL \(member.peers.joined(separator: ", ")), "
                     + "but no server has ever started as that member",
                 advice:

@@ -67,7 +67,7 @@ final class EtcdVoteCheck: Sendable {
         if answer != .missing { return nil }
         let (node, cluster) = (folder.mark.identity.node, folder.mark.cluster)
         return NodeProblem(
-            .corrupt, group: options.group,
+            .corrupt, kind: "voteMissing", group: options.group,
             "etcd lists it as a voter, but it has no vote and cannot get one; `etcdctl member update` does that to a learner",
             advice:
                 "to let it join again as a new member, run `muster replace \(node) --with \(node) --cluster \(cluster)`"

@@ -64,7 +64,7 @@ package enum JoinObstacle: Sendable {
             : state.nodes.problemPreventingStart(of: node, insteadOf: change.node)
         // Only the agent of a blank node checks the start. Other agents name their missing programs.
         let missingHook = known.problems.first {
-            $0.code == .hookMissing && $0.text.contains("startMember")
+            $0.code == .hookMissing && $0.isAbout("startMember")
         }
         let wasRemoved = state.tombstones[known.identity.store] != nil
         let clearsDisk =

@@ -36,7 +36,7 @@ package struct DepartedNodes: RuleComponent {
         if departures.isEmpty { return [] }
         let (withCopies, problems) = (nodesInProtectedGroups, reportedProblems)
         departures.removeAll { _, node in
-            withCopies[node] != nil || problems.contains { $0.contains(node.text) }
+            withCopies[node] != nil || problems.contains { $0.isAbout(node.text) }
         }
         departures.sort(by: <)
         let expired = departures.prefix { situation.hasReached($0.time + Self.retention) }
@@ -66,10 +66,10 @@ package struct DepartedNodes: RuleComponent {
         }
     }
 
-    /// The texts of the problems that running agents report. An agent that cannot finish a removal in
+    /// The problems that running agents report. An agent that cannot finish a removal in
     /// its engine names the removed node there, and asks for a request about that node.
-    private var reportedProblems: [String] {
-        nodes.values.filter { $0.liveness != .down }.flatMap(\.problems).map(\.text)
+    private var reportedProblems: [NodeProblem] {
+        nodes.values.filter { $0.liveness != .down }.flatMap(\.problems)
     }
 
     /// The nodes on which the engine still counts a copy. A proof has to know that such a node is

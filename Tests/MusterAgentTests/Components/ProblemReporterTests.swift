@@ -4,7 +4,7 @@ import Testing
 
 struct ProblemReporterTests {
     private var reporter = ProblemReporter()
-    private let down = [NodeProblem(.serverDown, "it does not run")]
+    private let down = [NodeProblem(untyped: .serverDown, "it does not run")]
 
     private mutating func observe(
         _ problems: [NodeProblem], at second: Int, known: [NodeProblem] = []
@@ -22,7 +22,7 @@ struct ProblemReporterTests {
 
     @Test(arguments: [NodeProblem.Code.serverDown, .serverSilent])
     mutating func `a failure that changes has no gap`(code: NodeProblem.Code) {
-        let starting = [NodeProblem(code, "it is not started completely")]
+        let starting = [NodeProblem(untyped: code, "it is not started completely")]
         for second in [0, 5] { _ = observe(down, at: second) }
         for second in [7, 9, 11] { #expect(observe(starting, at: second, known: down) == nil) }
         #expect(observe(starting, at: 13, known: down) == starting)
@@ -38,7 +38,7 @@ struct ProblemReporterTests {
 
     @Test mutating func `the return of a member ends only the report of its link, and at once`() {
         func links(_ names: String...) -> [NodeProblem] {
-            var problem = NodeProblem(.other, "its server cannot reach some members")
+            var problem = NodeProblem(untyped: .other, "its server cannot reach some members")
             problem.unreached = names.map { NodeID(unchecked: $0) }
             return [problem]
         }

@@ -64,7 +64,7 @@ import Testing
         state.tombstones[stores[1]]?.reason = .silence
         state.nodes[nodes[1]]?.role = .replica
         state.nodes[VotingGroup.name(0)]?.problems = [
-            NodeProblem(.other, "streams still list the removed broker \(nodes[2])")
+            NodeProblem(untyped: .other, "streams still list the removed broker \(nodes[2])")
         ]
         #expect(forgotten(at: VotingGroup.now + DepartedNodes.retention) == [nodes[3]])
     }

@@ -23,7 +23,7 @@ struct FirstReplicaTests {
             state.nodes.update(reporter) { $0.inventory = inventory }
             state.nodes.update(empty) {
                 $0.isAdmitted = true
-                $0.problems = [NodeProblem(.serverDown, "the broker does not run")]
+                $0.problems = [NodeProblem(untyped: .serverDown, "the broker does not run")]
             }
             change(&state)
         }

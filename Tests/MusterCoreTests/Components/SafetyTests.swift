@@ -31,7 +31,7 @@ import Testing
     func `a voter goes only if one of the others reaches a majority`(
         count: Int, voter: Int, mayGo: Bool
     ) {
-        var problem = NodeProblem(.other, "its server cannot reach another one")
+        var problem = NodeProblem(untyped: .other, "its server cannot reach another one")
         problem.unreached = [VotingGroup.name(2)]
         let situation = VotingGroup(count: count, healthy: (1 << count) - 1, desired: 3).situation {
             state in

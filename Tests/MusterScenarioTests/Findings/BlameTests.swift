@@ -19,7 +19,7 @@ import Testing
     }
 
     @Test mutating func `servers that wait for a stopped one are its effect`() throws {
-        var waiting = NodeProblem(.serverDown, "it is still starting")
+        var waiting = NodeProblem(untyped: .serverDown, "it is still starting")
         waiting.awaited = [NodeID(unchecked: "n3")]
         try scene.play([
             "\(IncidentScene.threeVoters)", .stopServer(of: "n1"), .stopServer(of: "n2"),
@@ -33,7 +33,8 @@ import Testing
     @Test mutating func `a warning about a missing server adds its step to that server's finding`()
         throws
     {
-        var warning = NodeProblem(.other, "the engine still counts n4", advice: "dismiss it")
+        var warning = NodeProblem(
+            untyped: .other, "the engine still counts n4", advice: "dismiss it")
         warning.awaited = [NodeID(unchecked: "n4")]
         try scene.play([
             "\(IncidentScene.threeVoters)", .engineGroups(on: "n1", "n2", "n3", missing: ["n4"]),
@@ -47,14 +48,14 @@ import Testing
         throws
     {
         var warning = NodeProblem(
-            .other, group: group, "n9 has never started", advice: "start it empty")
+            untyped: .other, group: group, "n9 has never started", advice: "start it empty")
         warning.awaited = [NodeID(unchecked: "n9")]
         try scene.play(["\(IncidentScene.threeVoters)", .report(warning, on: "n1")])
         #expect(scene.text == "")
     }
 
     @Test mutating func `a warning against a start outlasts the agent that gave it`() throws {
-        let warning = NodeProblem(.alarm, "only it knows jobs", advice: "leave it running")
+        let warning = NodeProblem(untyped: .alarm, "only it knows jobs", advice: "leave it running")
         try scene.play([
             "\(IncidentScene.threeVoters)",
             .engineGroups(on: "n1", "n2", "n3", missing: [], needed: 0),
@@ -74,7 +75,7 @@ import Testing
 
     @Test(arguments: [true, false])
     mutating func `an alarm is an outage if it blocks writes`(blocksWrites: Bool) throws {
-        var alarm = NodeProblem(.alarm, "it lacks memory")
+        var alarm = NodeProblem(untyped: .alarm, "it lacks memory")
         alarm.blocksWrites = blocksWrites
         try scene.play(["\(IncidentScene.threeVoters)", .report(alarm, on: "n2")])
         #expect(scene.findings.map(\.severity) == [blocksWrites ? .outage : .problem])
@@ -90,7 +91,8 @@ import Testing
     }
 
     @Test mutating func `a voter whose agent watches the wrong server still works`() throws {
-        let mistake = NodeProblem(.wrongServer, "it is not of this node", advice: "correct it")
+        let mistake = NodeProblem(
+            untyped: .wrongServer, "it is not of this node", advice: "correct it")
         try scene.play([
             "\(IncidentScene.threeVoters)", .report(mistake, on: "n2"),
             "silence n2; contact n2; wait 2m",
@@ -127,7 +129,7 @@ import Testing
     }
 
     @Test mutating func `a working voter with a wrong address is part of the majority`() throws {
-        let typo = NodeProblem(.addressWrong, group: group, "the list has another address")
+        let typo = NodeProblem(untyped: .addressWrong, group: group, "the list has another address")
         try scene.play([
             "\(IncidentScene.threeVoters)", .report(typo, on: "n2"), .stopServer(of: "n3"),
             "wait 20s",
@@ -146,7 +148,7 @@ import Testing
     }
 
     @Test mutating func `servers that have failed in part leave the majorities standing`() throws {
-        var crash = NodeProblem(.serverSilent, "it has crashed", advice: "get a permit")
+        var crash = NodeProblem(untyped: .serverSilent, "it has crashed", advice: "get a permit")
         crash.keepsVoting = true
         try scene.play([
             "\(IncidentScene.threeVoters)", .engineGroups(on: "n1", "n2", "n3", missing: []),
@@ -171,13 +173,13 @@ import Testing
     }
 
     @Test mutating func `an alarm of a group belongs to the story of that group`() throws {
-        let alarm = NodeProblem(.noSpace, group: group, "the quota is used up")
+        let alarm = NodeProblem(untyped: .noSpace, group: group, "the quota is used up")
         try scene.play(["\(IncidentScene.threeVoters)", .report(alarm, on: "n1", "n2", "n3")])
         #expect(isConcerned(.group(group)))
     }
 
     @Test mutating func `a server that returns without its agent is no outage`() throws {
-        let hang = NodeProblem(.serverSilent, "it does not answer", advice: "restart it")
+        let hang = NodeProblem(untyped: .serverSilent, "it does not answer", advice: "restart it")
         try scene.play([
             "\(IncidentScene.threeVoters)", .stopServer(of: "n3"), "wait 20s",
             .report(hang, on: "n2"),
@@ -247,14 +249,15 @@ import Testing
     @Test mutating func `two nodes with the same problem each keep their own command`() throws {
         try scene.play(["\(IncidentScene.fiveVoters)"])
         for node in ["n4", "n5"] {
-            let problem = NodeProblem(.serverDown, "it is stopped", advice: "run `start \(node)`")
+            let problem = NodeProblem(
+                untyped: .serverDown, "it is stopped", advice: "run `start \(node)`")
             try scene.play([.report(problem, on: node)])
         }
         #expect(scene.text.contains("`start n4`") && scene.text.contains("`start n5`"))
     }
 
     @Test mutating func `a hanging server explains why no leader reports`() throws {
-        let hang = NodeProblem(.serverSilent, "it does not answer", advice: "restart it")
+        let hang = NodeProblem(untyped: .serverSilent, "it does not answer", advice: "restart it")
         try scene.play([
             "\(IncidentScene.threeVoters)", .report(hang, on: "n3"), "views none; wait 40s",
         ])
@@ -287,7 +290,7 @@ import Testing
     @Test mutating func `stopped servers are an outage also without reports about their groups`()
         throws
     {
-        let stop = NodeProblem(.serverDown, "it does not run")
+        let stop = NodeProblem(untyped: .serverDown, "it does not run")
         try scene.play([
             "\(IncidentScene.threeVoters)", "views none", .report(stop, on: "n1", "n2", "n3"),
         ])

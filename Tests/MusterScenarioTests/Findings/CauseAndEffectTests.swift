@@ -6,7 +6,8 @@ import Testing
 
 /// What belongs into one finding, and which steps it has.
 @Suite struct CauseAndEffectTests {
-    private let fullDisk = NodeProblem(.diskFull, "its disk is full", advice: "free some space")
+    private let fullDisk = NodeProblem(
+        untyped: .diskFull, "its disk is full", advice: "free some space")
 
     private func scene(_ beginning: String = IncidentScene.fiveVoters, after steps: IncidentStep...)
         throws -> IncidentScene
@@ -23,7 +24,7 @@ import Testing
 
     @Test func `a warning about a stopped replica is the cause of its unhealthy voter`() throws {
         let warning = NodeProblem(
-            .other, group: GroupID(unchecked: "g1"), "its replica does not run",
+            untyped: .other, group: GroupID(unchecked: "g1"), "its replica does not run",
             advice: "restart it")
         #expect(
             try scene(after: "server n5 off", .report(warning, on: "n5")).problems == [
@@ -34,7 +35,7 @@ import Testing
 
     @Test func `a hold does not excuse a voter that fails to start with its server`() throws {
         let warning = NodeProblem(
-            .other, group: GroupID(unchecked: "g1"), "its replica has no files",
+            untyped: .other, group: GroupID(unchecked: "g1"), "its replica has no files",
             advice: "add it again")
         let scene = try scene(
             after: "request hold n5; wait 5s; server n5 off", .report(warning, on: "n5"))
@@ -87,15 +88,15 @@ import Testing
     }
 
     @Test func `an alarm of all nodes does not explain why one server has stopped`() throws {
-        let alarm = NodeProblem(.noSpace, "the quota is used up")
+        let alarm = NodeProblem(untyped: .noSpace, "the quota is used up")
         let scene = try scene(
             IncidentScene.threeVoters, after: .report(alarm, on: "n1", "n2"), "server n3 off",
-            .report(alarm, NodeProblem(.serverDown, "it does not run"), on: "n3"))
+            .report(alarm, NodeProblem(untyped: .serverDown, "it does not run"), on: "n3"))
         #expect(scene.problems == ["diskFull n1 n2 n3", "serverDown n3"])
     }
 
     @Test func `an engine that refuses writes is an outage, but no lost majority`() throws {
-        let alarm = NodeProblem(.noSpace, "the quota is used up")
+        let alarm = NodeProblem(untyped: .noSpace, "the quota is used up")
         let scene = try scene(after: "silence n5", .report(alarm, on: "n1"))
         let worst = try #require(scene.findings.first)
         #expect(worst.codeAndNodes == "diskFull n1" && worst.severity == .outage)
@@ -103,13 +104,13 @@ import Testing
     }
 
     @Test func `a hold explains why its server cannot be observed`() throws {
-        let unseen = NodeProblem(.unobserved, "the hook has failed")
+        let unseen = NodeProblem(untyped: .unobserved, "the hook has failed")
         let scene = try scene(after: "request hold n5; wait 5s", .report(unseen, on: "n4", "n5"))
         #expect(scene.problems == ["serverUnobserved n4"])
     }
 
     @Test func `a full disk explains why its own server has stopped`() throws {
-        let stopped = NodeProblem(.serverDown, "it does not run", advice: "start it")
+        let stopped = NodeProblem(untyped: .serverDown, "it does not run", advice: "start it")
         let scene = try scene(after: "server n5 off", .report(fullDisk, stopped, on: "n5"))
         #expect(scene.problems == ["diskFull n5"])
         #expect(scene.text.contains("free some space; start it"))
@@ -123,7 +124,7 @@ import Testing
 
     @Test(arguments: [false, true])
     func `a report from before a restart shows a partition only if it lasts`(_ lasts: Bool) throws {
-        var unreached = NodeProblem(.other, "its server cannot reach n5")
+        var unreached = NodeProblem(untyped: .other, "its server cannot reach n5")
         unreached.unreached = [NodeID(unchecked: "n5")]
         let scene = try scene(
             after: .report(unreached, on: "n2"), "wait 5s; restart n5",
@@ -204,7 +205,7 @@ import Testing
 
     @Test func `servers with different URLs are not described by the URL of the first`() throws {
         func silence(_ host: Int) -> NodeProblem {
-            NodeProblem(.serverDown, "nothing answers at http://10.0.0.\(host)")
+            NodeProblem(untyped: .serverDown, "nothing answers at http://10.0.0.\(host)")
         }
         let scene = try scene(
             after: "server n4 off; server n5 off", .report(silence(4), on: "n4"),
@@ -213,7 +214,8 @@ import Testing
     }
 
     @Test func `a missing hook is the cause once a join needs it`() throws {
-        let missing = NodeProblem(.hookMissing, "there is no program startMember").preventingStart
+        let missing = NodeProblem(untyped: .hookMissing, "there is no program startMember")
+            .preventingStart
         var scene = try scene(after: "policy joins=observe; up n6", .report(missing, on: "n6"))
         #expect(scene.problems == [])
         try scene.play(["defect n6 rejects; request add n6; wait 2m"])

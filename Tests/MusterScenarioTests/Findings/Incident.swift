@@ -205,7 +205,9 @@ enum Incident {
         -> Incident
     {
         .cluster(
-            fault: [.report(NodeProblem(code, text, advice: advice), on: "n3"), "wait 30s"],
+            fault: [
+                .report(NodeProblem(untyped: code, text, advice: advice), on: "n3"), "wait 30s",
+            ],
             nodes: ["n3"], says: advice, remedy: [.report(on: "n3")])
     }
 

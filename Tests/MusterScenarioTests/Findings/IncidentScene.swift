@@ -69,7 +69,8 @@ struct IncidentStep: ExpressibleByStringInterpolation {
 
     /// The server of the node stops, and its agent says so.
     static func stopServer(of node: String) -> Self {
-        let problem = NodeProblem(.serverDown, "its server does not run", advice: "start it")
+        let problem = NodeProblem(
+            untyped: .serverDown, "its server does not run", advice: "start it")
         return Self { try $0.play(["server \(node) off", .report(problem, on: node)]) }
     }
 
@@ -91,7 +92,7 @@ struct IncidentStep: ExpressibleByStringInterpolation {
     static func cut(_ node: String, from others: String...) -> Self {
         func missing(_ nodes: [String]) -> NodeProblem {
             var problem = NodeProblem(
-                .other, "its server cannot reach " + nodes.joined(separator: " "))
+                untyped: .other, "its server cannot reach " + nodes.joined(separator: " "))
             problem.unreached = nodes.map { NodeID(unchecked: $0) }
             return problem
         }

@@ -240,7 +240,10 @@ extension Agent {
         } catch {
             switch error {
             case .unavailable(let reason):
-                mailbox.send(.notObserved(startCheck.rated(NodeProblem(.unobserved, reason))))
+                mailbox.send(
+                    .notObserved(
+                        startCheck.rated(
+                            NodeProblem(.unobserved, kind: "observationFailed", reason))))
             case .blocked(let problem): mailbox.send(.notObserved(startCheck.rated(problem)))
             case .replaced(let reason): mailbox.send(.diskReplaced(reason: reason))
             case .foreign(let reason): mailbox.send(.failed(.halted(reason)))
@@ -260,7 +263,8 @@ extension Agent {
             guard LocalFile.exists(folder.path) else {
                 throw .blocked(
                     NodeProblem(
-                        .unobserved, "the data directory \(folder.path) does not exist",
+                        .unobserved, kind: "dataDirectoryMissing", about: [folder.path],
+                        "the data directory \(folder.path) does not exist",
                         advice:
                             "put it back; if its data is lost, restart the agent, which creates it empty"
                     ))
@@ -299,7 +303,7 @@ extension Agent {
     /// It has no advice, because the right step depends on the other members.
     private func strange(_ engine: String, _ known: String) -> NodeProblem {
         NodeProblem(
-            .wrongServer,
+            .wrongServer, kind: "otherCluster", about: [engine, known],
             "the server of this node belongs to the cluster \(folder.printed(cluster: engine)), but the disk of "
                 + "this node is bound to \(folder.printed(cluster: known)), so the agent does not change it"
         )

@@ -49,7 +49,7 @@ final class DataWatch: Sendable {
             "permit", mark.identity.node, options: ["--wait"], of: mark.cluster)
         let release = CommandText.forRepair("release", mark.identity.node, of: mark.cluster)
         return NodeProblem(
-            .corrupt,
+            .corrupt, kind: "filesGone", about: [folder.path],
             "its server still runs, but the server's files in \(folder.path) are gone, so it cannot start again",
             advice:
                 "if the files were only moved, put them back; otherwise run `\(permit)`, and stop the server only if that "

@@ -66,13 +66,15 @@ package struct HookExecutor: Executor {
             do throws(LocalProblem) {
                 if try folder.program(name) == nil { absent.append(name) }
             } catch {
-                found.append(NodeProblem(.hookMissing, error.description))
+                found.append(
+                    NodeProblem(
+                        .hookMissing, kind: "hookUnusable", about: [name], error.description))
             }
         }
         if absent.isEmpty { return found }
         return found + [
             NodeProblem(
-                .hookMissing,
+                .hookMissing, kind: "hookAbsent", about: absent,
                 "\(folder.path) has no program \(absent.joined(separator: ", ")), so the commands "
                     + "with these names will fail",
                 advice: "install the hooks of your engine there, or write these programs")
@@ -136,7 +138,10 @@ package struct HookExecutor: Executor {
             guard let found = try folder.file("checkStart") else { return [] }
             program = found
         } catch {
-            return [NodeProblem(.hookMissing, error.description)]
+            return [
+                NodeProblem(
+                    .hookMissing, kind: "hookUnusable", about: ["checkStart"], error.description)
+            ]
         }
         let known = memory.surroundings.withLock { $0 }
         let variables = HookCall.ofObservation(data: data, known) + ["MUSTER_ACTION=checkStart"]
@@ -145,7 +150,7 @@ package struct HookExecutor: Executor {
         let said = errors.split(whereSeparator: \.isNewline).joined(separator: "; ")
         let isExplained = [.exited(75), .exited(78)].contains(end) && !said.isEmpty
         let ending = "\(program) \(end.sentence(limit: timeMax))" + (said.isEmpty ? "" : ": ")
-        return [NodeProblem(.other, isExplained ? said : ending + said)]
+        return [NodeProblem(.other, kind: "startRefused", isExplained ? said : ending + said)]
     }
 
     /// As `Executor` has it: the optional program `checkStop` answers.

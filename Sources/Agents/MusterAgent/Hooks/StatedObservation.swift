@@ -27,10 +27,9 @@ struct StatedObservation {
         unreached = try object.member("unreached").map([StatedMember].init(reading:)) ?? []
         serverName = try object.member("serverName").map(NodeID.init(reading:))
         plain.serverStart = try object.member("serverStart")?.integer()
-        let warnings = try object.member("warnings").map([String].init(reading:)) ?? []
-        let alarms = try object.member("alarms").map([String].init(reading:)) ?? []
         plain.problems =
-            alarms.map { NodeProblem(.alarm, $0) } + warnings.map { NodeProblem(.other, $0) }
+            try StatedProblem.problems(.alarm, in: object.member("alarms"))
+            + StatedProblem.problems(.other, in: object.member("warnings"))
         plain.space = try object.member("space").map(DiskSpace.init(reading:))
         plain.sizes = try object.member("sizes").map([ReplicaSize].init(reading:)) ?? []
         plain.copies = try object.member("copies").map([CopyProgress].init(reading:)) ?? []
@@ -51,7 +50,7 @@ struct StatedObservation {
     func problemIfServerIsNot(of node: NodeID) -> NodeProblem? {
         guard let serverName, serverName != node else { return nil }
         return NodeProblem(
-            .wrongServer,
+            .wrongServer, kind: "otherServer", about: [serverName.text],
             "the program observe asks the server of \(serverName), not that of \(node)",
             advice: "correct the server's address in the hooks, or the agent's --node")
     }
@@ -62,7 +61,7 @@ struct StatedObservation {
             groups.contains(where: { $0.report.view?.missing[.contactAge] == true })
         else { return nil }
         return NodeProblem(
-            .other,
+            .other, kind: "anonymousServer",
             "the program observe prints no contactAge and no serverName, so a dead member would count if its agent watched another server",
             advice: "ask the server for its own name, and print it as serverName")
     }
@@ -92,7 +91,9 @@ struct StatedObservation {
         }
         if !groups.isEmpty, groups.allSatisfy({ $0.plain.state == .stopped }) {
             seen.problems.insert(
-                NodeProblem(.serverDown, "its server is stopped", advice: "start it"), at: 0)
+                NodeProblem(
+                    .serverDown, kind: "serverAbsent", "its server is stopped", advice: "start it"),
+                at: 0)
         }
         if let problem = problemIfServerIsAnonymous { seen.problems.append(problem) }
         seen.protected = protected?.map { group in

@@ -14,7 +14,8 @@ extension DiskSpace {
     package func problem(in folder: String) -> NodeProblem? {
         if free >= total / 20 || free >= 1 << 30 { return nil }
         return NodeProblem(
-            .diskFull,
+            .diskFull, kind: "fileSystemFull", about: [folder],
+            measured: [.init("freeBytes", free), .init("totalBytes", total)],
             "the file system of \(folder) is full or nearly full: \(free >> 20) of \(total >> 20) MB are free",
             advice: "free some space on that file system")
     }

@@ -89,7 +89,7 @@ extension NodeFolder {
 
     private static func problem(ofKept folder: String) -> NodeProblem {
         NodeProblem(
-            .other,
+            .other, kind: "oldDataKept", about: [folder],
             "its old data is kept as a precaution, because Muster has not proved that the other members have all its writes. "
                 + "They usually do, unless somebody has forced a recovery",
             advice:
@@ -101,7 +101,7 @@ extension NodeFolder {
         let named = strangers.prefix(4).joined(separator: ", ")
         let more = strangers.count > 4 ? " and \(strangers.count - 4) more" : ""
         return NodeProblem(
-            .other,
+            .other, kind: "strangeFilesAside", about: strangers,
             "files in \(AsideFolder.name) may belong to other programs, and the agent never "
                 + "deletes them: \(named)\(more)",
             advice: "look at each one, and move it back or to another place")

@@ -382,11 +382,8 @@ package struct AgentLoop: Sendable {
         effects.logIfChanged(
             "observation", .warning,
             "the servers of the node cannot be observed\(what): \(problem.sentence)")
-        let reason =
-            phase == .awaitingFirstObservation
-            ? problemReporter.withStableText(problem, now: now) : problem
         // Warnings about the harm of removing this node are kept: a removal is most likely now.
-        reportProblems([reason] + (lastObservation?.problems.filter(\.followsRemoval) ?? []))
+        reportProblems([problem] + (lastObservation?.problems.filter(\.followsRemoval) ?? []))
         if let question = stopAnswers.observed(nil) { effects.append(.answer(question)) }
     }
 

@@ -48,7 +48,8 @@ package struct LinkWatch: Sendable {
         let broken = Set(lasting + stillBroken).sorted().prefix(Self.membersMax)
         if broken.isEmpty { return nil }
         var problem = NodeProblem(
-            .other, "its server cannot reach " + broken.map(\.text).joined(separator: " "),
+            .other, kind: "linkBroken",
+            "its server cannot reach " + broken.map(\.text).joined(separator: " "),
             advice: "check the network, the firewalls and the host names between them")
         problem.unreached = Array(broken)
         return problem

@@ -13,13 +13,29 @@ package struct ProblemReporter: Sendable {
     private var firstSeenAt: Duration?
     /// The published list that the members view has not shown yet, and the store that the view had then.
     private var awaited: (problems: [NodeProblem], store: StoreID?, publishedAt: Duration)?
-    /// Why the node is not announced; see `withStableText`.
-    private var announcementObstacle: (problem: NodeProblem, firstSeenAt: Duration)?
 
     private struct Entry: Sendable {
-        var problem: NodeProblem
-        var firstSeenAt: Duration
-        var lastSeenAt: Duration
+        private(set) var problem: NodeProblem
+        let firstSeenAt: Duration
+        private(set) var lastSeenAt: Duration
+        /// The latest words for the problem, and when they came.
+        private var latest: (problem: NodeProblem, since: Duration)
+
+        init(_ problem: NodeProblem, firstSeenAt: Duration, now: Duration) {
+            (self.problem, self.firstSeenAt, lastSeenAt) = (problem, firstSeenAt, now)
+            latest = (problem, now)
+        }
+
+        /// New words have to last too. They may differ in each observation, for example if they quote a hook.
+        mutating func see(_ seen: NodeProblem, now: Duration) {
+            lastSeenAt = now
+            if !seen.hasSameWording(as: latest.problem) { latest = (seen, now) }
+            let isSettled = now - latest.since >= ProblemReporter.debounceDelay
+            let isUnpublished = now - firstSeenAt < ProblemReporter.debounceDelay
+            if isSettled || isUnpublished || seen.hasSameWording(as: problem) {
+                problem = seen
+            }
+        }
     }
 
     /// How long a problem must last to count, and how long it must be absent to end.
@@ -28,20 +44,6 @@ package struct ProblemReporter: Sendable {
     static let repeatInterval: Duration = .seconds(60)
 
     package init() {}
-
-    /// Keeps the text of the problem that prevents the announcement unchanged for a while.
-    ///
-    /// The text may differ in each observation, for example if it quotes a hook. No text would then
-    /// last long enough to be published, and nothing else shows that the agent runs.
-    mutating func withStableText(_ problem: NodeProblem, now: Duration) -> NodeProblem {
-        if let announcementObstacle, announcementObstacle.problem.code == problem.code,
-            now - announcementObstacle.firstSeenAt < Self.debounceDelay * 3
-        {
-            return announcementObstacle.problem
-        }
-        announcementObstacle = (problem, now)
-        return problem
-    }
 
     /// Notes everything that is wrong now.
     ///
@@ -57,12 +59,11 @@ package struct ProblemReporter: Sendable {
         let startPreventedSince = entries.first(where: \.problem.preventsStart)?.firstSeenAt ?? now
         for problem in problems {
             if let index = entries.firstIndex(where: { $0.problem.isSame(as: problem) }) {
-                entries[index].problem = problem
-                entries[index].lastSeenAt = now
+                entries[index].see(problem, now: now)
             } else {
                 var since = problem.preventsStart ? startPreventedSince : now
                 if !problem.unreached.isEmpty { since = linksBrokenSince }
-                entries.append(Entry(problem: problem, firstSeenAt: since, lastSeenAt: now))
+                entries.append(Entry(problem, firstSeenAt: since, now: now))
             }
         }
         let recent = entries.filter {
@@ -71,7 +72,7 @@ package struct ProblemReporter: Sendable {
         entries.removeAll { entry in
             if entry.lastSeenAt == now { return false }
             if entry.problem.preventsStart { return true }
-            // If only the text of a trouble or the kind of a failure has changed, the node must not look healthy until the new one counts.
+            // If only the kind of a trouble or of a failure has changed, the node must not look healthy until the new one counts.
             // A failed server that cannot be observed now has not shown that it works either.
             let awaitsSuccessor =
                 entry.problem.code.isTrouble && now - entry.lastSeenAt < Self.debounceDelay * 3

@@ -13,10 +13,13 @@ struct KraftBroker {
             let partitions = try await partitions()
             seen.protected = partitions.map(\.protected)
             if let text = Self.unreadSettings(of: partitions) {
-                seen.problems.append(NodeProblem(.other, text, advice: Self.permission))
+                seen.problems.append(
+                    NodeProblem(.other, kind: "topicSettingsUnread", text, advice: Self.permission))
             }
         } catch {
-            seen.problems.append(NodeProblem(.other, Self.unknown(error), advice: Self.option))
+            seen.problems.append(
+                NodeProblem(
+                    .other, kind: "partitionsUnknown", Self.unknown(error), advice: Self.option))
         }
     }
 

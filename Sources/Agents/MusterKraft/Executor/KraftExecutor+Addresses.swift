@@ -35,7 +35,8 @@ extension KraftExecutor {
             }
             // `addressWrong` would count against the leader itself.
             return NodeProblem(
-                id == disk.id ? .addressWrong : .alarm, group: KraftOptions.group,
+                id == disk.id ? .addressWrong : .alarm, kind: "listenerUnusable",
+                about: [node.text], group: KraftOptions.group,
                 "\(node) \(fault.text), so it is of no use in an election",
                 advice: "correct its advertised.listeners, and "
                     + NodeProblem.adviceToRestart(node, in: folder.mark.cluster))

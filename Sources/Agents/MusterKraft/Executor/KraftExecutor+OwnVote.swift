@@ -13,7 +13,7 @@ extension KraftExecutor {
     func ownVoteProblem(_ disk: KraftDisk) async -> NodeProblem? {
         guard await hasLeftWithOwnVote(disk) else { return nil }
         return NodeProblem(
-            .other, group: KraftOptions.group,
+            .other, kind: "ownVoteOnDisk", group: KraftOptions.group,
             "the controller is no voter and has its vote for itself on its disk, with which Kafka "
                 + "does not start",
             advice: "before its next start, move only \(folder.path)/\(Self.stateName) out of its "

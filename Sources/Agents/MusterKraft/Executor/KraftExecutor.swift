@@ -109,7 +109,7 @@ package final class KraftExecutor: Executor {
     /// The manager names a stray server, and only the agent knows which files have to go.
     private var separation: NodeProblem {
         NodeProblem(
-            .other, group: KraftOptions.group,
+            .other, kind: "separateQuorum", group: KraftOptions.group,
             "the controller has a quorum of its own, as after a format with --standalone",
             advice: "to join the others, stop it, move only \(KraftDisk.log(in: folder.path)) out "
                 + "of its directory, and start it")
@@ -123,7 +123,11 @@ package final class KraftExecutor: Executor {
             try await BlockingThread.run(body)
             return []
         } catch {
-            return [NodeProblem(.other, "the agent cannot mark the controller's disk: \(error)")]
+            return [
+                NodeProblem(
+                    .other, kind: "diskUnmarked",
+                    "the agent cannot mark the controller's disk: \(error)")
+            ]
         }
     }
 
@@ -248,7 +252,8 @@ package final class KraftExecutor: Executor {
 
     private var formatMissing: NodeProblem {
         NodeProblem(
-            .unobserved, "\(folder.path) is not formatted",
+            .unobserved, kind: "unformatted", about: [folder.path],
+            "\(folder.path) is not formatted",
             advice: "mount its volume, or run kafka-storage.sh format with --no-initial-controllers"
         )
     }
@@ -263,15 +268,22 @@ package final class KraftExecutor: Executor {
             let text = "no controller listens at \(options.controller)"
             return lastKnown(
                 disk, .stopped,
-                [NodeProblem(.serverDown, group: group, text, advice: "start the controller")])
+                [
+                    NodeProblem(
+                        .serverDown, kind: "serverAbsent", group: group, text,
+                        advice: "start the controller")
+                ])
         case .silent(let text):
-            let problem = NodeProblem(.serverSilent, group: group, "the controller at \(text)")
+            let problem = NodeProblem(
+                .serverSilent, kind: "serverSilent", group: group, "the controller at \(text)")
             return lastKnown(disk, nil, [problem])
-        case .refused(let code, let text): throw .blocked(NodeProblem(code, group: group, text))
+        case .refused(let code, let text):
+            throw .blocked(NodeProblem(code, kind: "callRefused", group: group, text))
         case .failed, .unknown, .notLeader:
             throw .blocked(
                 NodeProblem(
-                    .unobserved, group: group, "the controller cannot be observed: \(failure)"))
+                    .unobserved, kind: "observationFailed", group: group,
+                    "the controller cannot be observed: \(failure)"))
         }
     }
 

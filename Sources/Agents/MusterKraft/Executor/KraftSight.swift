@@ -32,7 +32,7 @@ struct KraftSight: Sendable {
     /// What a removal leaves behind.
     private static var registration: NodeProblem {
         var problem = NodeProblem(
-            .other, group: KraftOptions.group,
+            .other, kind: "registrationStays", group: KraftOptions.group,
             "Kafka keeps a removed controller registered, without a vote")
         problem.followsRemoval = true
         return problem
@@ -44,14 +44,14 @@ struct KraftSight: Sendable {
         if server.joinsByItself {
             found.append(
                 NodeProblem(
-                    .other, group: KraftOptions.group,
+                    .other, kind: "joinsByItself", group: KraftOptions.group,
                     "a removed controller makes itself a voter again",
                     advice: "set controller.quorum.auto.join.enable=false"))
         }
         if server.isBroker {
             found.append(
                 NodeProblem(
-                    .other, group: KraftOptions.group,
+                    .other, kind: "alsoBroker", group: KraftOptions.group,
                     "the controller \(seat.id) is also a broker, so Muster never stops or clears it",
                     advice: "run controllers and brokers as separate processes"))
         }
@@ -65,7 +65,8 @@ struct KraftSight: Sendable {
         {
             found.append(
                 NodeProblem(
-                    .wrongServer, group: KraftOptions.group,
+                    .wrongServer, kind: "otherDisk", about: ["\(other.seat.directory)"],
+                    group: KraftOptions.group,
                     "the controller \(seat.id) runs on another disk, \(other.seat.directory)",
                     advice: "correct --data: it needs the controller's metadata.log.dir"))
         }

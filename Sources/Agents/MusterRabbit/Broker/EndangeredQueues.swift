@@ -69,7 +69,7 @@ struct EndangeredQueues: Sendable {
         for queue in queues {
             guard let broker = queue.brokers.first(where: stopped.contains) else { continue }
             var problem = NodeProblem(
-                .other,
+                .other, kind: "copyOnStoppedBroker", about: [broker.text, queue.name.group.text],
                 "the \(queue.kind.words) \(queue.name.group) is not given up, because the stopped broker \(broker) may have its messages",
                 advice:
                     "start \(broker); if it can never start again, stop its agent to give up its copy too"
@@ -92,7 +92,7 @@ struct EndangeredQueues: Sendable {
         )
         .overriding(["risk-group=NAME"])
         return NodeProblem(
-            .other,
+            .other, kind: "queuesOnEarlierDisk",
             group: queues.first { $0.kind == .quorumQueue && !risks.covers($0.harm) }?.name.group,
             "without the earlier disk of the broker, \(harms.sentence)",
             advice:

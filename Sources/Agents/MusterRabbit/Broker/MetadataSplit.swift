@@ -35,7 +35,7 @@ struct MetadataSplit: Sendable {
     var isCurrent = true
 
     /// How each problem of a broker that has to restart begins.
-    fileprivate static let opening = "a partition of the network has cut the broker"
+    private static let opening = "a partition of the network has cut the broker"
 
     /// The result of `split`; nil if all running brokers share one copy.
     ///
@@ -134,6 +134,7 @@ struct MetadataSplit: Sendable {
         let isOpen = openBrokers.contains(broker)
         if isOpen, unsharedQueues.isEmpty, !unreached.isEmpty {
             return Self.problemOfPartition(
+                "unreached",
                 ". It still does not reach \(Self.list(unreached))",
                 advice:
                     "leave the broker running, and repair the network between it and \(Self.list(unreached)). "
@@ -143,11 +144,13 @@ struct MetadataSplit: Sendable {
         if unsharedQueues.isEmpty {
             return isOpen
                 ? Self.problemOfPartition(
+                    "open",
                     advice:
                         "the broker needs a restart, which deletes the queues that clients declare there "
                         + "until then. So first \(Self.closing(broker)). `muster status` then has the next step"
                 )
-                : Self.problemOfPartition(". The broker is closed to clients", advice: restart)
+                : Self.problemOfPartition(
+                    "closed", ". The broker is closed to clients", advice: restart)
         }
         let ownQueues = stayingSide.flatMap { missingQueues[$0] ?? [] }
         if ownQueues.isEmpty { return problemOfThirdSide }
@@ -155,7 +158,7 @@ struct MetadataSplit: Sendable {
         let link = isLinked ? ", a restart has linked the sides without merging them" : ""
         let namesakes = isLinked ? " and those of the same name on other brokers" : ""
         return NodeProblem(
-            .alarm,
+            .alarm, kind: .metadataSplit.refined("ownQueues"), about: Self.firstNames(ownQueues),
             "\(Self.opening) \(broker) off from RabbitMQ's cluster\(link), and it has "
                 + "queues of its own, such as \(Self.firstNames(ownQueues).joined(separator: " "))",
             advice:
@@ -169,6 +172,7 @@ struct MetadataSplit: Sendable {
     private var problemOfThirdSide: NodeProblem {
         let lacking = Self.list(missingQueues.filter { !$0.value.isEmpty }.map(\.key))
         return Self.problemOfPartition(
+            "thirdSide",
             ". A third side, with \(lacking), lacks some of its queues",
             advice:
                 "leave this broker running, delete no queue there, and first follow the finding about \(lacking)"
@@ -176,6 +180,7 @@ struct MetadataSplit: Sendable {
     }
 
     private static let problemOfFailedComparison = problemOfPartition(
+        "uncompared",
         ". The other side does not say now which queues it has",
         advice: "leave this broker running, and first follow the findings about the other brokers"
     ).preventingStart
@@ -183,7 +188,7 @@ struct MetadataSplit: Sendable {
     private var warningAboutUnreached: NodeProblem? {
         if unreached.isEmpty || ownQueueNames.isEmpty { return nil }
         return NodeProblem(
-            .alarm,
+            .alarm, kind: "cutOffWithQueues", about: unreached.map(\.text),
             "the broker is cut off from \(Self.list(unreached)), which may not know its queues such as "
                 + "\(ownQueueNames.joined(separator: " ")). A restart would then delete these queues",
             advice:
@@ -195,7 +200,7 @@ struct MetadataSplit: Sendable {
     private var warningAboutUnwatched: NodeProblem? {
         if unwatched.isEmpty { return nil }
         return NodeProblem(
-            .other,
+            .other, kind: "splitUnwatched", about: unwatched.map(\.text),
             "since a partition, \(Self.list(unwatched)) has had other metadata, and its agent is away",
             advice:
                 "start that agent, and do not restart its broker before, because that can delete queues"
@@ -213,9 +218,11 @@ struct MetadataSplit: Sendable {
     }
 
     /// - Parameter progress: a problem is reported again only if its text changes, so each step needs its own.
-    private static func problemOfPartition(_ progress: String = "", advice: String) -> NodeProblem {
+    private static func problemOfPartition(_ stage: String, _ progress: String = "", advice: String)
+        -> NodeProblem
+    {
         NodeProblem(
-            .alarm,
+            .alarm, kind: .metadataSplit.refined(stage),
             "\(Self.opening) off from RabbitMQ's cluster. RabbitMQ does not end "
                 + "that state when the network works again, and the two sides keep separate metadata\(progress)",
             advice: advice)
@@ -244,7 +251,7 @@ struct MetadataSplit: Sendable {
 
 extension MemberRecord {
     /// Whether its broker will give up its copy of the metadata. Whatever is changed there gets lost.
-    var hasDoomedMetadata: Bool { problems.contains { $0.text.hasPrefix(MetadataSplit.opening) } }
+    var hasDoomedMetadata: Bool { problems.contains { $0.isOf(.metadataSplit) } }
 
     /// What its agent says about the broker in this cluster; nil if the agent is away or cannot tell.
     var hasRunningBroker: Bool? {

@@ -21,6 +21,12 @@ struct ResourceAlarm: Hashable, Sendable {
         return problem
     }
 
+    private var measurements: [ProblemMeasurement] {
+        [("measuredBytes", measuredBytes), ("limitBytes", limitBytes)].compactMap { name, bytes in
+            bytes.map { ProblemMeasurement(name, $0) }
+        }
+    }
+
     private func description(of broker: NodeID) -> NodeProblem {
         let effect = "RabbitMQ's \(resource) alarm blocks publishers on all brokers"
         let (measured, limit) = (Self.figure(measuredBytes), Self.figure(limitBytes))
@@ -28,19 +34,23 @@ struct ResourceAlarm: Hashable, Sendable {
         return switch resource {
         case "disk":
             NodeProblem(
-                .noSpace, "\(effect): free disk space\(measured) is below disk_free_limit\(limit)",
+                .noSpace, kind: "resourceAlarm", about: [resource], measured: measurements,
+                "\(effect): free disk space\(measured) is below disk_free_limit\(limit)",
                 advice:
                     "free some space on its disk, or enlarge the disk; if the limit is too high, "
                     + "lower it with `\(control) set_disk_free_limit SIZE` and in rabbitmq.conf")
         case "memory":
             NodeProblem(
-                .alarm,
+                .alarm, kind: "resourceAlarm", about: [resource], measured: measurements,
                 "\(effect): memory use\(measured) is above vm_memory_high_watermark\(limit)",
                 advice:
                     "let consumers empty the longest queues; if its machine has memory to spare, "
                     + "raise the limit with `\(control) set_vm_memory_high_watermark FRACTION` and in rabbitmq.conf"
             )
-        default: NodeProblem(.alarm, effect, advice: "look for the cause in the broker's log")
+        default:
+            NodeProblem(
+                .alarm, kind: "resourceAlarm", about: [resource], effect,
+                advice: "look for the cause in the broker's log")
         }
     }
 

@@ -28,7 +28,7 @@ extension BrokerSight {
         if defects.contains(.raftEnded) {
             found.append(
                 NodeProblem(
-                    .alarm,
+                    .alarm, kind: "raftEnded",
                     "the broker runs, but its Raft subsystem has ended, as it does on a full disk",
                     advice: restart))
         }
@@ -37,7 +37,8 @@ extension BrokerSight {
         if reconciles {
             found.append(
                 NodeProblem(
-                    .other, "RabbitMQ changes the members of its queues itself, so Muster does not",
+                    .other, kind: "reconciles",
+                    "RabbitMQ changes the members of its queues itself, so Muster does not",
                     advice: "set quorum_queue.continuous_membership_reconciliation.enabled = false")
             )
         }
@@ -70,7 +71,7 @@ extension BrokerSight {
         // RabbitMQ has stopped its members on purpose.
         return found + [
             NodeProblem(
-                .alarm,
+                .alarm, kind: "drained",
                 "the broker is in maintenance after `rabbitmq-upgrade drain`, so it refuses clients, and takes no leaders "
                     + "and no replicas",
                 advice:
@@ -91,13 +92,14 @@ extension BrokerSight {
     }
 
     private static let warningAboutAutoheal = NodeProblem(
-        .other,
+        .other, kind: "autoheal",
         "with autoheal, RabbitMQ itself deletes the queues that clients declare on one side of a partition",
         advice: "set cluster_partition_handling = pause_minority if you have three or more brokers")
 
     private static func problemOfSuspendedListeners(on node: NodeID) -> NodeProblem {
         NodeProblem(
-            .other, "the broker accepts no new clients, because its listeners are suspended",
+            .other, kind: "listenersSuspended",
+            "the broker accepts no new clients, because its listeners are suspended",
             advice: "unless you are about to restart it, run `\(node.rabbitmqctl) resume_listeners`"
         )
     }
@@ -121,11 +123,15 @@ extension BrokerSight {
         let join =
             "\(step). It joins the cluster when it gets its first replica, and the join deletes its users and settings, but not those of the cluster"
         if ownQueues.isEmpty {
-            return NodeProblem(.wrongServer, "the broker \(state)", advice: "\(mount) \(join)")
+            return NodeProblem(
+                .wrongServer, kind: "outsideCluster", "the broker \(state)",
+                advice: "\(mount) \(join)")
         }
         let names = ownQueues.prefix(5).map(\.group.text).joined(separator: " ")
         return NodeProblem(
-            .wrongServer, "the broker \(own) \(state), and has queues of its own, such as \(names)",
+            .wrongServer, kind: "outsideCluster.ownQueues",
+            about: ownQueues.prefix(5).map(\.group.text),
+            "the broker \(own) \(state), and has queues of its own, such as \(names)",
             advice:
                 "\(mount) keep publishers away from it, let consumers empty its queues, and delete "
                 + "each of them there with `rabbitmqctl delete_queue`; then \(join)")
@@ -133,7 +139,7 @@ extension BrokerSight {
 
     private static func problemOfVirtualHost(on node: NodeID) -> NodeProblem {
         NodeProblem(
-            .alarm,
+            .alarm, kind: "virtualHostDown",
             "a virtual host has stopped on this broker, so the broker refuses the clients of that virtual host, and does not serve its classic queues",
             advice:
                 "`\(node.command("rabbitmq-diagnostics")) check_virtual_hosts` names it, and the broker's log has the cause; "
@@ -141,7 +147,7 @@ extension BrokerSight {
     }
 
     static let problemOfStartBlocker = NodeProblem(
-        .alarm,
+        .alarm, kind: .halfDeclaredStream,
         "the declaration of a stream was interrupted, and this release of RabbitMQ cannot start a broker while such a stream exists",
         advice: "it has no messages; to delete it, run `\(deletionOfStartBlocker)` on its machine")
 
@@ -156,7 +162,7 @@ extension BrokerSight {
     {
         roster.values.first { $0.node != own && reportsStartBlocker($0) }.map { other in
             NodeProblem(
-                .serverDown,
+                .serverDown, kind: .brokerAbsent.refined("halfDeclaredStream"),
                 "the broker does not run, and cannot start while a half-declared stream exists",
                 advice:
                     "that stream has no messages; to delete it, run `\(deletionOfStartBlocker)` on the machine of \(other.node)"
@@ -165,18 +171,18 @@ extension BrokerSight {
     }
 
     private static func reportsStartBlocker(_ record: MemberRecord) -> Bool {
-        record.isActive && record.problems.contains(where: problemOfStartBlocker.isSame)
+        record.isActive && record.problems.contains { $0.isOf(.halfDeclaredStream) }
     }
 
     static let problemOfCoordinator = NodeProblem(
-        .other,
+        .other, kind: .coordinatorDataLost,
         "the broker has lost its data of the stream coordinator, and counts there as a stopped member",
         advice: "run `rabbitmqctl eval 'ra:remove_member([{rabbit_stream_coordinator, N} || N <- "
             + "nodes()], {rabbit_stream_coordinator, node()}).'` on its machine; RabbitMQ then adds "
             + "it again within a minute")
 
     private static let problemOfUnlistedCoordinator = NodeProblem(
-        .other,
+        .other, kind: "coordinatorUnlisted",
         "the broker runs an empty server of the stream coordinator, which is no member of it",
         advice:
             "if it stays so, run `rabbitmqctl eval 'C = rabbit_stream_coordinator, is_pid(whereis(C)) "
@@ -191,7 +197,8 @@ extension BrokerSight {
         }
         return stopped.prefix(1).map { first in
             NodeProblem(
-                .other, group: first.name.group,
+                .other, kind: "queueMemberStopped", measured: [.init("queues", stopped.count)],
+                group: first.name.group,
                 "the broker runs, but its member of the queue \(first.name.group) does not"
                     + (stopped.count > 1
                         ? ", nor that of \(counted(stopped.count - 1, "other queue"))" : ""),

@@ -14,7 +14,7 @@ extension BrokerSight {
             .filter { $0.nodes.count < nodes.count || $0.lossAge < Self.lossAgeMax }
         return Set(short.compactMap(\.lost)).sorted().map { gone in
             NodeProblem(
-                .other,
+                .other, kind: "streamReplicasLost", about: [gone.text],
                 "these streams have lost their replica on the removed broker \(gone): "
                     + Self.names(short.filter { $0.lost == gone }),
                 advice:

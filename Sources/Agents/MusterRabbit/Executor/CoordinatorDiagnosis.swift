@@ -24,7 +24,7 @@ struct CoordinatorDiagnosis {
             }
             guard let record = context.roster[node] else { return false }
             return record.membership == .removed
-                || record.problems.contains(where: BrokerSight.problemOfCoordinator.isSame)
+                || record.problems.contains { $0.isOf(.coordinatorDataLost) }
         }
         let names = missing.map { "\"\($0)\"" }.joined(separator: ", ")
         // The next observation asks again.
@@ -34,7 +34,7 @@ struct CoordinatorDiagnosis {
         else { return [] }
         return [
             NodeProblem(
-                .other,
+                .other, kind: "coordinatorWithoutMajority",
                 "the stream coordinator has no majority, and its missing members were removed or have lost their disks",
                 advice:
                     "if one of these disks still exists, start its broker with it; otherwise run `\(command)` "
@@ -49,7 +49,7 @@ struct CoordinatorDiagnosis {
         else { return [] }
         return [
             NodeProblem(
-                .alarm,
+                .alarm, kind: "secondCoordinator",
                 "the cluster has two stream coordinators, and each knows only its own streams",
                 advice:
                     "run `\(command)` on its machine. That keeps this broker's coordinator, and deletes no message; "
@@ -64,7 +64,7 @@ struct CoordinatorDiagnosis {
         else { return [] }
         return [
             NodeProblem(
-                .alarm,
+                .alarm, kind: "streamForgotten",
                 "the stream coordinator has forgotten a stream, so clients cannot use that stream",
                 advice:
                     "if a client was deleting it, delete it again; otherwise run `\(command)` on its machine, "

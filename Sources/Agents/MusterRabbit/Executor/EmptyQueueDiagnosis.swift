@@ -38,17 +38,19 @@ struct EmptyQueueDiagnosis {
         return switch queue.cause {
         case .halfDeclared:
             NodeProblem(
-                .alarm, group: group, "\(interrupted), so it elects no leader",
+                .alarm, kind: "queueHalfDeclared", group: group,
+                "\(interrupted), so it elects no leader",
                 advice:
                     "to complete it and others like it, run `\(finish)` on its machine; this deletes nothing"
             )
         case .unshared:
             NodeProblem(
-                .alarm, group: group, "\(interrupted), and too few of its brokers know it",
+                .alarm, kind: "queueUnshared", group: group,
+                "\(interrupted), and too few of its brokers know it",
                 advice: "it has no messages; delete \(group) at the broker \(context.own)")
         case .halfDeleted:
             NodeProblem(
-                .alarm, group: group,
+                .alarm, kind: "queueHalfDeleted", group: group,
                 "the quorum queue \(group) still has its record, but most of its members have no data",
                 advice:
                     "if a client was deleting the queue \(group), delete it again at the broker \(context.own)"

@@ -31,7 +31,7 @@ final class ExclusionCheck: Sendable {
     /// A broker that has only run alone is unknown to the cluster too, and can start. So the advice has a condition.
     static func problem(on disk: RabbitDisk) -> NodeProblem {
         NodeProblem(
-            .serverDown,
+            .serverDown, kind: .brokerAbsent.refined("excluded"),
             "the broker does not run, and the other brokers do not have it in their cluster, as after `rabbitmqctl forget_cluster_node`",
             advice:
                 "start it; if its log then says inconsistent_cluster, stop it and move the folder \(disk.brokerFolder) "

@@ -15,13 +15,16 @@ struct PartialFailure {
 
     /// The problem while the clients of other brokers may rely on its members.
     var problem: NodeProblem {
-        NodeProblem(.serverSilent, "the broker runs, but \(cause)", advice: advice())
+        NodeProblem(
+            .serverSilent, kind: "partialFailure", "the broker runs, but \(cause)", advice: advice()
+        )
     }
 
     /// The problem while no client can reach its members, so that they count as stopped.
     var problemWithoutWorkingBroker: NodeProblem {
         NodeProblem(
-            .serverDown, "the broker runs, but \(cause), and it reaches no working broker",
+            .serverDown, kind: "partialFailure.alone",
+            "the broker runs, but \(cause), and it reaches no working broker",
             advice: advice(permitOptions: ["--already-down", "--reason", "crash"]))
     }
 

@@ -50,7 +50,7 @@ extension RabbitExecutor {
     private static func problemOfFiles(_ error: LocalProblem) -> ExecutorProblem {
         .blocked(
             NodeProblem(
-                .unobserved, error.description,
+                .unobserved, kind: "filesUnusable", error.description,
                 advice: "check that the disk has space, and that the agent may read and write there"
             ))
     }
@@ -70,12 +70,14 @@ extension RabbitExecutor {
             found = try await BlockingThread.run(options.disk.strangers)
         } catch {
             return NodeProblem(
-                .other, "the folder of the broker cannot be read: \(error)",
+                .other, kind: "folderUnreadable",
+                "the folder of the broker cannot be read: \(error)",
                 advice: "check the disk, and run the agent as the user of the broker")
         }
         if found.isEmpty { return nil }
         return NodeProblem(
-            .other, "RabbitMQ empties the broker's folder when it joins the cluster",
+            .other, kind: "strangeFiles", about: found,
+            "RabbitMQ empties the broker's folder when it joins the cluster",
             advice: "move these files to another place: \(found.prefix(4).joined(separator: ", "))")
     }
 
@@ -83,7 +85,7 @@ extension RabbitExecutor {
         guard await BlockingThread.run({ [options] in options.disk.isShared }) else { return [] }
         return [
             NodeProblem(
-                .other,
+                .other, kind: "folderShared", about: [folder.path],
                 "the agent has its files in the broker's folder \(folder.path), which RabbitMQ "
                     + "empties when it is reset or joins a cluster",
                 advice:

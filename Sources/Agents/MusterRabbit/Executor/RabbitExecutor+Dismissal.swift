@@ -64,9 +64,11 @@ extension RabbitExecutor {
         var problem =
             queues.harms(beyond: AcceptedRisks()).isEmpty
             ? NodeProblem(
-                .other, text, advice: "to take it out instead of adding it, run `\(command)`")
+                .other, kind: "lostBrokerCounted", about: [node.text], text,
+                advice: "to take it out instead of adding it, run `\(command)`")
             : NodeProblem(
-                .other, "\(text) and still has queues",
+                .other, kind: "lostBrokerCounted.withQueues", about: [node.text],
+                "\(text) and still has queues",
                 advice:
                     "add it, because taking it out would delete these queues with their bindings")
         problem.awaited = [node]
@@ -122,13 +124,15 @@ extension RabbitExecutor {
     ) -> NodeProblem {
         guard sight.nodes.contains(gone) else {
             return NodeProblem(
-                .other, "streams still list the removed broker \(gone): \(cause)",
+                .other, kind: "removedBrokerInStreams", about: [gone.text],
+                "streams still list the removed broker \(gone): \(cause)",
                 advice: "start their other brokers, and let their replicas catch up")
         }
         let request = CommandText("remove", gone.text, of: folder.mark.cluster)
             .overriding(["risk-group=NAME"])
         return NodeProblem(
-            .other, "the removed broker \(gone) is still in RabbitMQ's cluster: \(cause)",
+            .other, kind: "removedBrokerInCluster", about: [gone.text],
+            "the removed broker \(gone) is still in RabbitMQ's cluster: \(cause)",
             advice:
                 "start the brokers that do not run; if its disk is lost, give each queue up with "
                 + "`\(request)`")

@@ -201,7 +201,8 @@ package final class RabbitExecutor: Executor {
         } catch {
             throw .blocked(
                 NodeProblem(
-                    .unobserved, "the members view of the log cannot be read: \(error)",
+                    .unobserved, kind: "membersViewUnreadable",
+                    "the members view of the log cannot be read: \(error)",
                     advice: "check the agent's connection to Muster's log"))
         }
     }

@@ -104,11 +104,12 @@ final class SplitMemory: Sendable {
         guard case let names = note.unsharedNames, !names.isEmpty else { return problem }
         let text =
             "\(problem.text). Since a partition, it has queues that other brokers may not know, such as \(names.joined(separator: " "))"
+        let kind = (problem.kind ?? "serverFailed").refined("unsharedQueues")
         let permission = "Then allow one start with `touch \(folder.path)/muster-start`"
         let ending = "Finally remove the block, and follow the next finding"
         if peers.isEmpty {
             return NodeProblem(
-                problem.code, text,
+                problem.code, kind: kind, about: names, text,
                 advice:
                     "its next start deletes these queues if it reaches a broker that lacks them. To save their messages, first block "
                     + "its connections to the other brokers. \(permission), restart it, and let consumers empty the queues. \(ending)"
@@ -116,7 +117,8 @@ final class SplitMemory: Sendable {
         }
         let list = peers.map(\.text).joined(separator: " ")
         return NodeProblem(
-            problem.code, "\(text); they are known on \(list)",
+            problem.code, kind: kind, about: peers.map(\.text) + names,
+            "\(text); they are known on \(list)",
             advice:
                 "its next start deletes these queues if it reaches a broker that lacks them. So first block "
                 + "its connections to all brokers except \(list). \(permission), and restart it. \(ending)"

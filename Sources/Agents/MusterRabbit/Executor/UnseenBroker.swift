@@ -26,17 +26,17 @@ struct UnseenBroker {
         case .refused(let why): problemOfRefusal(why)
         case .unusable(let why):
             NodeProblem(
-                .unobserved, "the agent cannot run Erlang: \(why)",
+                .unobserved, kind: "erlangUnusable", "the agent cannot run Erlang: \(why)",
                 advice:
                     "install the Erlang that the broker uses, and let the agent's user run its `erl`\(alsoTLS)"
             )
         case .silent(let why):
             NodeProblem(
-                .serverSilent, "the broker does not work: \(why)",
+                .serverSilent, kind: "serverSilent", "the broker does not work: \(why)",
                 advice: isKnown ? "restart it" : "wait until it has started")
         case .failed(let why):
             NodeProblem(
-                .unobserved, "the broker cannot be observed: \(why)",
+                .unobserved, kind: "observationFailed", "the broker cannot be observed: \(why)",
                 advice: "look for the cause in the logs of the broker and of its agent, "
                     + "and check that Muster supports this release of RabbitMQ\(alsoTLS)")
         }
@@ -71,7 +71,7 @@ struct UnseenBroker {
                 of: /VHOST: (.*)\nQUEUE: (.*)/)
         else { return nil }
         return NodeProblem(
-            .serverDown,
+            .serverDown, kind: "queueIndexDamaged", about: [String(names.2), String(names.1)],
             "RabbitMQ cannot start, because the index of the classic queue \(names.2) in the virtual host \(names.1) is damaged",
             advice:
                 "to give up the messages of that queue, stop the broker, move only the folder \(folder) out of the data directory, "
@@ -81,7 +81,7 @@ struct UnseenBroker {
     /// For a stopped broker whose folder has only remains of its data.
     var problemOfRemains: NodeProblem {
         NodeProblem(
-            .serverDown,
+            .serverDown, kind: .brokerAbsent.refined("incompleteData"),
             "\(Self.absence), and its data is incomplete, as after an interrupted first start",
             advice: renewal)
     }
@@ -90,11 +90,12 @@ struct UnseenBroker {
         let text = "\(Self.absence): \(why)"
         guard isKnown else {
             return NodeProblem(
-                .serverDown, text, advice: "start it, or correct --rabbitmq and --rabbitmq-port")
+                .serverDown, kind: .brokerAbsent, text,
+                advice: "start it, or correct --rabbitmq and --rabbitmq-port")
         }
         if options.cookie.isTooOpenForErlang {
             return NodeProblem(
-                .serverDown,
+                .serverDown, kind: .brokerAbsent.refined("cookieTooOpen"),
                 "\(Self.absence), and other users can access the cookie file \(options.cookie.path). Erlang does not start with such a file",
                 advice:
                     "if that is the broker's own file, run `chmod 400` on it; then start it, and read its log if it ends again"
@@ -103,7 +104,8 @@ struct UnseenBroker {
         if start == .failed || bootFailure != nil { return problemOfFailedStart }
         if let file = options.disk.untriedConfiguration {
             return NodeProblem(
-                .serverDown, "\(Self.absence), and has not started since \(file) was changed",
+                .serverDown, kind: .brokerAbsent.refined("settingsUntried"),
+                "\(Self.absence), and has not started since \(file) was changed",
                 advice:
                     "start it; if it ends at once, that change probably has a mistake. The output of its service names it, as in "
                     + "`journalctl -u rabbitmq-server`, because the broker has not opened its log by then"
@@ -113,14 +115,15 @@ struct UnseenBroker {
         return switch options.disk.log.ending {
         case .orderly:
             NodeProblem(
-                .serverDown, "\(Self.absence), and its log ends with an orderly stop",
+                .serverDown, kind: .brokerAbsent.refined("stopped"),
+                "\(Self.absence), and its log ends with an orderly stop",
                 advice: advice)
         case .sudden:
             NodeProblem(
-                .serverDown,
+                .serverDown, kind: .brokerAbsent.refined("crashed"),
                 "\(Self.absence), and its log shows no orderly stop, so it has crashed, was killed or has lost power",
                 advice: advice + ". `dmesg` shows whether the machine ran out of memory")
-        case nil: NodeProblem(.serverDown, text, advice: advice)
+        case nil: NodeProblem(.serverDown, kind: .brokerAbsent, text, advice: advice)
         }
     }
 
@@ -129,7 +132,8 @@ struct UnseenBroker {
         let (text, log) = ("\(Self.absence), and its last start has failed", options.disk.log)
         guard let failure = bootFailure else {
             return NodeProblem(
-                .serverDown, "\(text) or was interrupted",
+                .serverDown, kind: .brokerAbsent.refined("startFailed"),
+                "\(text) or was interrupted",
                 advice:
                     "look for the cause in the broker's log, correct it, and start it; only if its data is damaged, \(renewal)"
             )
@@ -137,11 +141,12 @@ struct UnseenBroker {
         return switch failure.kind {
         case .damagedData:
             NodeProblem(
-                .serverDown, "\(text), because its data is damaged (\(failure.words))",
+                .serverDown, kind: .brokerAbsent.refined("startFailed.damagedData"),
+                "\(text), because its data is damaged (\(failure.words))",
                 advice: renewal)
         case .outdatedSchema:
             NodeProblem(
-                .serverDown,
+                .serverDown, kind: .brokerAbsent.refined("startFailed.outdatedSchema"),
                 "\(text), because Mnesia cannot merge its schema with that of the others. That happens if a broker fails while another one joins",
                 advice:
                     "stop the broker, and replace its file \(options.disk.brokerFolder)/schema.DAT with a copy of the "
@@ -149,18 +154,20 @@ struct UnseenBroker {
             )
         case .replacedDisk:
             NodeProblem(
-                .serverDown,
+                .serverDown, kind: .brokerAbsent.refined("startFailed.replacedDisk"),
                 "\(text), because the broker has joined the cluster with another disk meanwhile. The others no longer accept this one",
                 advice: renewal)
         case .portInUse:
             NodeProblem(
-                .serverDown, "\(text), because one of its ports is in use (\(failure.words))",
+                .serverDown, kind: .brokerAbsent.refined("startFailed.portInUse"),
+                "\(text), because one of its ports is in use (\(failure.words))",
                 advice:
                     "stop the program that `ss -ltnp` shows at that port, or look for a second listener with that port in rabbitmq.conf; then start it"
             )
         case .other:
             NodeProblem(
-                .serverDown, "\(text): \(failure.words)",
+                .serverDown, kind: .brokerAbsent.refined("startFailed.other"),
+                "\(text): \(failure.words)",
                 advice:
                     "correct that error, which \(log.path) has in full, and start it; only if its data is damaged, \(renewal)"
             )
@@ -174,7 +181,8 @@ struct UnseenBroker {
             return nil
         }
         return NodeProblem(
-            .serverDown, "RabbitMQ does not start, and \(other) refuses this broker's cookie",
+            .serverDown, kind: "startWithRefusedCookie", about: ["\(other)"],
+            "RabbitMQ does not start, and \(other) refuses this broker's cookie",
             advice:
                 "put the cookie of the other brokers into \(options.cookie.path), which the agent reads, and "
                 + "restart the broker with that cookie; if they have the same cookie, "
@@ -189,7 +197,7 @@ struct UnseenBroker {
             $0.hasQueue || noted?.contains($0.node.text) ?? true
         }
         let absent = others.filter { record in
-            record.liveness != .up || record.problems.contains { $0.text.hasPrefix(Self.absence) }
+            record.liveness != .up || record.problems.contains { $0.isOf(.brokerAbsent) }
         }
         let isAnyWorking = others.contains { record in
             record.liveness == .up && !record.problems.contains(where: \.code.meansServerFailure)
@@ -199,7 +207,7 @@ struct UnseenBroker {
         }
         let awaited = absent.prefix(8).map(\.node)
         var problem = NodeProblem(
-            .serverDown,
+            .serverDown, kind: "starting.awaitsOthers",
             "\(why), and probably waits for \(awaited.map(\.text).joined(separator: " "))",
             advice:
                 "leave the brokers that wait running, and start them again if they give up. "
@@ -218,7 +226,7 @@ struct UnseenBroker {
             + (crash.map { ", and one of its processes has crashed meanwhile (\($0))" } ?? "")
         if start == .slow {
             return NodeProblem(
-                .serverDown, text,
+                .serverDown, kind: "starting.slowly", text,
                 advice:
                     "if the broker's log shows no progress, restart it; only if its data is damaged, \(renewal)"
             )
@@ -230,13 +238,15 @@ struct UnseenBroker {
                 + "the damaged file need not be the one in the error. A crash can leave small files empty, which "
                 + "`find \(options.disk.brokerFolder)/msg_stores -type f -empty` lists. Compare them with a working broker's "
                 + "or a backup, and repair them before the next start"
-        return NodeProblem(.serverDown, text, advice: advice)
+        return NodeProblem(
+            .serverDown, kind: crash == nil ? "starting" : "starting.afterCrash", text,
+            advice: advice)
     }
 
     /// The process can outlast a failed start, and a service manager then sees nothing to start.
     private func problemOfStop(_ why: String) -> NodeProblem {
         NodeProblem(
-            .serverDown, why,
+            .serverDown, kind: "applicationStopped", why,
             advice:
                 "run `\(options.node.rabbitmqctl) start_app` on its machine, unless RabbitMQ is "
                 + "starting or has paused for a network partition; if the command fails or hangs, "
@@ -248,21 +258,23 @@ struct UnseenBroker {
         let correction = "correct --rabbitmq-cookie, now \(options.cookie.path)"
         // `why` then says what is wrong with the file.
         guard let cookie = try? options.cookie.read() else {
-            return NodeProblem(.accessRefused, text, advice: correction)
+            return NodeProblem(.accessRefused, kind: "cookieUnreadable", text, advice: correction)
         }
         return switch cookies.lastAnswer(about: cookie) {
         case .accepted(let other):
             NodeProblem(
-                .accessRefused, "the broker refuses the agent's cookie, which \(other) accepts",
+                .accessRefused, kind: "cookieOfBrokerDiffers", about: ["\(other)"],
+                "the broker refuses the agent's cookie, which \(other) accepts",
                 advice: "restart the broker with the cookie of the other brokers, which is in "
                     + "\(options.cookie.path)\(alsoTLS)")
         case .refused(let other):
             NodeProblem(
-                .accessRefused, "the broker refuses the agent's cookie, and so does \(other)",
+                .accessRefused, kind: "cookieOfAgentDiffers", about: ["\(other)"],
+                "the broker refuses the agent's cookie, and so does \(other)",
                 advice: correction + alsoTLS)
         case .unknown:
             NodeProblem(
-                .accessRefused, text,
+                .accessRefused, kind: "cookieRefused", text,
                 advice: "\(correction); if that file has the cookie of the other brokers, "
                     + "restart this broker with that cookie\(alsoTLS)")
         }

@@ -1,7 +1,16 @@
 /// Something on a node that a person should know, as its agent reports it. It ends when the agent
 /// reports it no longer.
+///
+/// Its kind and its subjects say which problem it is. The agent also words it, because only the agent knows
+/// its engine. No rule reads these words.
 package struct NodeProblem: Hashable, Sendable {
     package var code: Code
+    /// Nil if the agent has sent only a sentence. Rules ask `kind`.
+    package var statedKind: ProblemKind?
+    /// The names of what it concerns, such as nodes, queues or files. The main one comes first.
+    package var subjects: [String] = []
+    /// Its numbers, at the time of the report.
+    package var measurements: [ProblemMeasurement] = []
     /// The group that it concerns; nil: the whole node.
     package var group: GroupID?
     /// What is wrong, as a sentence without a full stop.
@@ -34,7 +43,7 @@ package struct NodeProblem: Hashable, Sendable {
         case list
     }
 
-    /// The kind of a problem. The order is that of importance.
+    /// What a problem means for its node, in any engine. The order is that of importance.
     package enum Code: String, CaseIterable, Hashable, Sendable {
         /// The engine has found damaged data.
         case corrupt
@@ -93,7 +102,17 @@ package struct NodeProblem: Hashable, Sendable {
     }
 
     package init(
-        _ code: Code, group: GroupID? = nil, _ text: String, advice: String = "",
+        _ code: Code, kind: ProblemKind, about subjects: [String] = [],
+        measured measurements: [ProblemMeasurement] = [], group: GroupID? = nil, _ text: String,
+        advice: String = ""
+    ) {
+        self.init(untyped: code, group: group, text, advice: advice)
+        (statedKind, self.subjects, self.measurements) = (kind, subjects, measurements)
+    }
+
+    /// A problem that has only a sentence.
+    package init(
+        untyped code: Code, group: GroupID? = nil, _ text: String, advice: String = "",
         since: Timestamp? = nil
     ) {
         self.code = code
@@ -113,33 +132,29 @@ package struct NodeProblem: Hashable, Sendable {
         return problem
     }
 
-    /// Whether it is the same problem. Numbers in the text may differ, because they change all the time, but names may not.
-    /// In what follows a removal, they are parts of names.
-    package func isSame(as other: NodeProblem) -> Bool {
-        code == other.code && group == other.group && preventsStart == other.preventsStart
-            && followsRemoval == other.followsRemoval && addressChange == other.addressChange
-            && unreached == other.unreached && awaited == other.awaited
-            && blocksWrites == other.blocksWrites && keepsVoting == other.keepsVoting
-            && (followsRemoval ? text == other.text : Self.words(text) == Self.words(other.text))
-    }
-
-    /// A word that begins with a letter is a name, such as "orders-2", unless it is like "lag=17".
-    fileprivate static func words(_ text: String) -> [Substring] {
-        text.split(separator: " ").map { word in
-            let isName =
-                word.first { $0.isLetter || $0.isNumber }?.isLetter == true && !word.contains("=")
-            return isName ? word : word.filter { !$0.isNumber }[...]
+    /// The same problem in a size at which all problems of a node fit into one input.
+    fileprivate var shortened: NodeProblem {
+        var problem = self
+        problem.statedKind = statedKind.map { ProblemKind($0.name.cut(toBytes: 100)) }
+        problem.subjects = []
+        var room = 600
+        for subject in subjects.prefix(16) where room > 0 {
+            problem.subjects.append(subject.cut(toBytes: room))
+            room -= subject.utf8.count
         }
+        problem.measurements = measurements.prefix(4).map {
+            ProblemMeasurement($0.name.cut(toBytes: 40), $0.value)
+        }
+        problem.text = text.cut(toBytes: 500)
+        // An advice has room for commands with the longest names.
+        problem.advice = advice.cutOutsideCommands(toBytes: 2000)
+        return problem
     }
 }
 
 extension [NodeProblem] {
     /// The maximum number of problems of a node.
     package static var countMax: Int { 16 }
-    /// The maximum size of a text in bytes.
-    private static var bytesMax: Int { 500 }
-    /// An advice has room for commands with the longest names.
-    private static var adviceBytesMax: Int { 2000 }
 
     /// Those that do not only follow a removal.
     package var present: [NodeProblem] { filter { !$0.followsRemoval } }
@@ -149,20 +164,18 @@ extension [NodeProblem] {
         var found: [NodeProblem] = []
         let order = NodeProblem.Code.allCases
         for code in order where found.count < Self.countMax {
-            for var problem in self where problem.code == code {
-                problem.text = problem.text.cut(toBytes: Self.bytesMax)
-                problem.advice = problem.advice.cutOutsideCommands(toBytes: Self.adviceBytesMax)
+            for problem in filter({ $0.code == code }).map(\.shortened) {
                 if !found.contains(where: problem.isSame) { found.append(problem) }
             }
         }
         return Array(found.prefix(Self.countMax))
     }
 
-    /// Whether both lists have the same problems with the same advice, in the same order.
+    /// Whether both lists have the same problems in the same words, in the same order.
     package func areSame(as others: [NodeProblem]) -> Bool {
         count == others.count
             && zip(self, others).allSatisfy {
-                $0.isSame(as: $1) && NodeProblem.words($0.advice) == NodeProblem.words($1.advice)
+                $0.isSame(as: $1) && $0.hasSameWording(as: $1)
             }
     }
 

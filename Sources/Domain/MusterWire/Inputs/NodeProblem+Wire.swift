@@ -3,7 +3,7 @@ package import MusterModel
 extension NodeProblem: WireObject {
     package static let shape = SchemaShape(
         "nodeProblem", "Something on a node that a person should know, as its agent reports it.")
-    package static var zero: NodeProblem { NodeProblem(.other, "") }
+    package static var zero: NodeProblem { NodeProblem(untyped: .other, "") }
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try field("code", &code, "The kind of problem.")
@@ -33,6 +33,27 @@ extension NodeProblem: WireObject {
             "keepsVoting", &keepsVoting, since: 20, default: false,
             "With serverSilent: whether the agent still reports the server's members, which go on voting."
         )
+        var kindName = statedKind?.name
+        try field(
+            "kind", &kindName, since: 22,
+            "What exactly it is. With the subjects, it identifies the problem; absent: the text does."
+        )
+        if kindName != statedKind?.name { statedKind = kindName.map { ProblemKind($0) } }
+        try field(
+            "subjects", &subjects, since: 22, default: [],
+            "The names of what it concerns, the main one first.")
+        try field(
+            "measurements", &measurements, since: 22, default: [],
+            "Its numbers, at the time of the report.")
+    }
+}
+
+extension ProblemMeasurement: WireObject {
+    package static var zero: Self { Self("", 0) }
+
+    package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field("name", &name, "What is measured, with the unit at its end.")
+        try field("value", &value, "The number.")
     }
 }
 

@@ -336,5 +336,11 @@ extension NodeProblem: ResultObject {
         .init("group", "the group that it concerns; absent: the whole node") { $0.group },
         .init("since", "its beginning") { $0.since },
         .init("sentence", "what is wrong, and what to do", title: "description") { $0.sentence },
+        .init("kind", "what exactly it is; absent: its agent does not say", .hidden) {
+            $0.statedKind?.name
+        },
+        .init("subjects", "the names of what it concerns; absent: none", .hidden) {
+            $0.subjects.isEmpty ? nil : $0.subjects
+        },
     ])
 }

@@ -177,14 +177,14 @@ struct ReportedSymptoms {
     }
 
     /// The member without an agent that a warning is about; nil if there is none. The warning of a node that
-    /// was not removed has to begin with that member's name.
+    /// was not removed has to be mainly about that member.
     private func memberWithoutAgent(namedBy problem: NodeProblem, of reporter: NodeID) -> NodeID? {
         guard problem.code == .other,
             let members = problem.group.flatMap({ state.groups[$0]?.configuration?.members })
         else { return nil }
         let isRemoved = state.membership(of: reporter) == .removed
         return members.map(\.node).filter(examined.hasNoAgent).first { member in
-            isRemoved ? problem.mentions(member) : problem.text.hasPrefix("\(member) ")
+            isRemoved ? problem.isAbout(member.text) : problem.isMainly(about: member.text)
         }
     }
 
@@ -228,24 +228,21 @@ struct ReportedSymptoms {
 
     /// A key that is equal for the problems that share a symptom.
     ///
-    /// The key normally ignores digits in the text, because measured values differ between nodes.
-    /// It keeps the digits of free text, and of text with a URL or the node's name: they may be part of a
-    /// path or address that applies only to that node. The advice always has to be equal, because it may have a
-    /// command for one node. An outage of a held node gets a different key
+    /// One sentence stands for all nodes of a symptom, so only the measurements may differ. The advice has to
+    /// be equal too, because it may have a command for one node. An outage of a held node gets a different key
     /// than an unplanned outage, so that the operator is not told to start the held server.
     private func mergeKey(of problem: NodeProblem, on node: NodeID) -> String {
-        let isFreeText = problem.code == .other || problem.code == .alarm || problem.followsRemoval
-        let mustMatchExactly = isFreeText || problem.mentions(node) || problem.text.contains("://")
         let isPlanned =
             [.serverDown, .serverSilent, .unobserved].contains(problem.code)
             && examined.isOutagePlanned(node)
         let flags = [problem.preventsStart, problem.followsRemoval, isPlanned]
         let parts: [String] = [
             problem.code.rawValue, problem.group?.text ?? "", problem.addressChange?.rawValue ?? "",
-            mustMatchExactly ? problem.text : problem.text.filter { !$0.isNumber }, problem.advice,
+            problem.statedKind?.name ?? "", problem.textWithoutMeasurements(on: node),
+            problem.advice,
         ]
         let otherNodes = (problem.unreached + problem.awaited).map(\.text)
-        return (parts + flags.map(\.description) + otherNodes).joined(
+        return (parts + flags.map(\.description) + otherNodes + problem.subjects).joined(
             separator: "\n")
     }
 
@@ -256,7 +253,9 @@ struct ReportedSymptoms {
     private func isWorthShowing(_ problem: NodeProblem, on node: NodeID) -> Bool {
         if problem.code == .serverDown, state.waitsForFirstReplica(node) { return false }
         // An agent withdraws a report some seconds after it has made a more exact one.
-        if state.nodes[node]?.problems.contains(where: { $0.refines(problem) }) == true {
+        if problem.code == .serverDown,
+            state.nodes[node]?.problems.contains(where: { $0.refines(problem) }) == true
+        {
             return false
         }
         // The server has returned, and its silent agent cannot say so.
@@ -288,21 +287,5 @@ struct ReportedSymptoms {
             return !problem.followsRemoval || state.isBeingRemoved(node)
         }
         return problem.code == .other && state.nodes[node]?.liveness == .up
-    }
-}
-
-extension NodeProblem {
-    /// Whether this report about a stopped server says the same as the other one, and more.
-    fileprivate func refines(_ other: NodeProblem) -> Bool {
-        code == .serverDown && other.code == .serverDown && group == other.group
-            && text.hasPrefix(other.text + ",")
-    }
-
-    /// Whether the text has the node's name as a whole word. "91 % full" does not mention the node 1.
-    fileprivate func mentions(_ node: NodeID) -> Bool {
-        text.ranges(of: node.text).contains { range in
-            let neighbours = [text[..<range.lowerBound].last, text[range.upperBound...].first]
-            return !neighbours.compactMap(\.self).contains { $0.isLetter || $0.isNumber }
-        }
     }
 }

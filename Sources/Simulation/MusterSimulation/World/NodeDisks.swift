@@ -127,7 +127,7 @@ extension World {
     /// The agent of such servers says that they are down, and does not know where their logs end.
     func addBrokenServers(of index: Int, to seen: inout NodeObservation) {
         guard hasBrokenServers(index) else { return }
-        seen.problems.append(NodeProblem(.serverDown, "the server has ended"))
+        seen.problems.append(NodeProblem(untyped: .serverDown, "the server has ended"))
         for place in seen.list.indices { seen.list[place].last = nil }
     }
 

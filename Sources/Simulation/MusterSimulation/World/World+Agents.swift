@@ -170,7 +170,7 @@ extension World {
             let seen: AgentInput =
                 nodes[index].isUp
                 ? .observed(observation(index))
-                : .notObserved(NodeProblem(.unobserved, "it does not run"))
+                : .notObserved(NodeProblem(untyped: .unobserved, "it does not run"))
             give(index, seen, in: dice.time(1, 10))
         case .answer(let question):
             let machine = StopAnswer.Machine(start: nodes[index].boots)

@@ -115,7 +115,7 @@ extension World: SimulatedEngine {
     private func addProblems(of machine: SimulatedMachine, to seen: inout NodeObservation) {
         guard machine.stopped.isEmpty else {
             return seen.problems.append(
-                NodeProblem(.serverDown, "its server does not run", advice: "start it"))
+                NodeProblem(untyped: .serverDown, "its server does not run", advice: "start it"))
         }
         seen.unreached = nodes.filter {
             !$0.isUp || !$0.stopped.isEmpty || $0.sides & machine.sides == 0

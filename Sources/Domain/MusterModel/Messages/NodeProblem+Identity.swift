@@ -1,0 +1,71 @@
+// What rules may ask about a problem. They get the same answers whatever its sentence says.
+
+extension NodeProblem {
+    /// Nil for a sentence on which no rule depends.
+    package var kind: ProblemKind? { statedKind ?? untyped?.kind }
+
+    private var untyped: UntypedProblem? { statedKind == nil ? UntypedProblem(text: text) : nil }
+
+    /// Whether it is of this kind, or of a more exact one.
+    package func isOf(_ general: ProblemKind) -> Bool { kind?.isWithin(general) ?? false }
+
+    /// Whether the name is one of its subjects.
+    package func isAbout(_ name: String) -> Bool {
+        untyped?.isAbout(name)
+            ?? (subjects.contains(name) || (unreached + awaited).contains { $0.text == name })
+    }
+
+    /// Whether the name is its first subject.
+    package func isMainly(about name: String) -> Bool {
+        untyped?.isMainly(about: name) ?? (subjects.first == name)
+    }
+
+    /// Whether it says the same as the other one, and more.
+    package func refines(_ other: NodeProblem) -> Bool {
+        guard code == other.code, group == other.group else { return false }
+        if let untyped, let general = other.untyped { return untyped.refines(general) }
+        guard let statedKind, let general = other.statedKind else { return false }
+        return statedKind != general && statedKind.isWithin(general)
+    }
+
+    /// Whether it is the same problem, with the same or other measurements.
+    package func isSame(as other: NodeProblem) -> Bool {
+        guard code == other.code, group == other.group, preventsStart == other.preventsStart,
+            followsRemoval == other.followsRemoval, addressChange == other.addressChange,
+            unreached == other.unreached, awaited == other.awaited,
+            blocksWrites == other.blocksWrites, keepsVoting == other.keepsVoting
+        else { return false }
+        // A manager before 0.46 records a problem without its kind, and the agent still has to recognize it.
+        if statedKind == nil || other.statedKind == nil { return hasSameText(as: other) }
+        return statedKind == other.statedKind && subjects == other.subjects
+    }
+}
+
+// When people have to be shown other words.
+
+extension NodeProblem {
+    /// Whether both tell people the same, apart from numbers that change all the time.
+    package func hasSameWording(as other: NodeProblem) -> Bool {
+        hasSameText(as: other) && Self.words(advice) == Self.words(other.advice)
+    }
+
+    /// The text without the measurements, in which the same problem differs from node to node.
+    package func textWithoutMeasurements(on node: NodeID) -> String {
+        let hasMeasurements = untyped?.hasMeasurements(code, on: node) ?? !measurements.isEmpty
+        return hasMeasurements && !followsRemoval ? text.filter { !$0.isNumber } : text
+    }
+
+    /// In what follows a removal, numbers are parts of names.
+    private func hasSameText(as other: NodeProblem) -> Bool {
+        followsRemoval ? text == other.text : Self.words(text) == Self.words(other.text)
+    }
+
+    /// A word that begins with a letter is a name, such as "orders-2", unless it is like "lag=17".
+    private static func words(_ text: String) -> [Substring] {
+        text.split(separator: " ").map { word in
+            let isName =
+                word.first { $0.isLetter || $0.isNumber }?.isLetter == true && !word.contains("=")
+            return isName ? word : word.filter { !$0.isNumber }[...]
+        }
+    }
+}
