@@ -29,7 +29,7 @@ struct RewordingTests {
             ]
         case "a warning about a member without an agent":
             [
-                "hand learn n9 g1",
+                "ghost n9",
                 .report(
                     NodeProblem(
                         .other, kind: "memberNeverStarted", about: ["n9"], group: group,
@@ -37,7 +37,7 @@ struct RewordingTests {
             ]
         case "a warning about something else":
             [
-                "hand learn n9 g1",
+                "ghost n9",
                 .report(
                     NodeProblem(
                         .other, kind: "bindingInvalid", about: ["key"], group: group,
@@ -53,20 +53,21 @@ struct RewordingTests {
         try scene.play(
             ["\(IncidentScene.threeVoters)"] + Self.incident(name, word) + ["wait 2m"])
         let findings = scene.findings.map { finding in
-            "\(finding.codeAndNodes): \(finding.symptoms.map(\.code))"
+            finding.codeAndNodes + ": "
+                + finding.symptoms.map(\.code.rawValue).joined(separator: " ")
         }
         return findings + ["\(scene.world.state.head.sequence) decisions"]
     }
 
     @Test(arguments: [
-        ("a more exact report", "serverDown n2"),
-        ("a warning about a member without an agent", "serverDown n9"),
-        ("a warning about something else", "nodeWarning n1"),
-        ("two stopped servers", "serverDown n2 n3"),
+        ("a more exact report", "serverDown n2:"),
+        ("a warning about a member without an agent", "agentSilent n9: agentSilent serverDown"),
+        ("a warning about something else", "nodeWarning n1:"),
+        ("two stopped servers", "serverDown n2 n3:"),
     ])
     func `other words lead to the same outcome`(_ name: String, _ finding: String) throws {
         let original = try outcome(of: name) { $0 }
-        #expect(original.contains { $0.hasPrefix(finding + ":") }, "\(original)")
+        #expect(original.contains { $0.hasPrefix(finding) }, "\(original)")
         for rewording in Self.rewordings {
             #expect(try outcome(of: name, rewording) == original)
         }

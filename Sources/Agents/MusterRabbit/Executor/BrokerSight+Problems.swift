@@ -174,7 +174,7 @@ extension BrokerSight {
         record.isActive && record.problems.contains { $0.isOf(.halfDeclaredStream) }
     }
 
-    static let problemOfCoordinator = NodeProblem(
+    private static let problemOfCoordinator = NodeProblem(
         .other, kind: .coordinatorDataLost,
         "the broker has lost its data of the stream coordinator, and counts there as a stopped member",
         advice: "run `rabbitmqctl eval 'ra:remove_member([{rabbit_stream_coordinator, N} || N <- "
