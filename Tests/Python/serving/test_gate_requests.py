@@ -166,6 +166,20 @@ class GateRequestTests(unittest.TestCase):
                 self.assertRegex(self.review(pods[0])["status"]["message"], "only 1 of 3 voters .* no answer from unseen-2,")
                 self.assertTrue(self.review(pods[2])["allowed"])
 
+    def test_the_pod_of_a_lost_machine_may_go_before_a_manager_has_recorded_its_silence(self):
+        lost = ready_pod("kv-1", 1)
+        lost["status"]["conditions"][0]["status"] = "False"
+        self.world.muster("hold", "kv-2", *WAIT)
+        self.start_gate()
+        self.assertIn("quorumAfter", self.review(lost)["status"]["message"])
+
+        self.world.muster("configure", "--lease", "6s", *WAIT)
+        self.world.manager.end()
+        self.world.nodes.die("kv-1")
+        wait_for("the pod may go", lambda: self.review(lost)["allowed"], every=1)
+        self.assertEqual(json.loads(self.world.muster("clusters", "-o", "json"))["clusters"][0]["up"], 3)
+        self.assertFalse(self.review(ready_pod("kv-1", 1))["allowed"])
+
     def test_a_terminating_pod_gets_a_permit_that_is_extended_and_finished(self):
         self.kubernetes.pods = [running_pod("kv-1", uid="old", deletionTimestamp="2026-01-01T00:00:00Z")]
         self.start_gate("--gate-hold=25s")

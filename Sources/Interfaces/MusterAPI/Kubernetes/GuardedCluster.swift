@@ -26,6 +26,12 @@ struct GuardedCluster: Sendable {
     /// Nil if the log does not know the cluster.
     func state() async throws -> ClusterState? { try await log.projection().reader.state(of: id) }
 
+    /// Whether the node was heard within the last lease, whatever the journal has recorded.
+    func hasRecentHeartbeat(of node: NodeID, in state: ClusterState) async throws -> Bool {
+        let evidence = try await withQuery(for: .read) { try await $0.evidence(of: state) }
+        return state.nodes[node].map { now() - $0.lastHeard(evidence) <= state.lease } ?? false
+    }
+
     /// Sends a request and waits for its outcome. A `finish` is only sent, because it ends much later.
     ///
     /// - Parameters:

@@ -31,7 +31,7 @@ actor StopJudge {
         if pod.isTerminating { return nil }
         // Without the log, the request for the permit says what is wrong.
         let state = try? await cluster.state()
-        let isHeard = state?.isHeard(pod) ?? false
+        let isHeard = await isAgentHeard(in: pod, state)
         if !pod.runs && !isHeard { return nil }
         if try await size?.isShutDown(pod.name) == true { return nil }
         if let reason = try await size?.whyItStays(pod.name) { return reason }
@@ -45,6 +45,14 @@ actor StopJudge {
             return try await permits.ask(for: pod, because: cause, isDry: review.isDry)
         }
         return try await refusal(withProbeOf: container, pod, because: cause, isDry: review.isDry)
+    }
+
+    /// A manager that was lost with the pod's machine records the silence only some time after its start.
+    /// Kubernetes tries the deletion just once, so the heartbeats themselves decide for a lost machine.
+    private func isAgentHeard(in pod: Pod, _ state: ClusterState?) async -> Bool {
+        guard let state, state.isHeard(pod) else { return false }
+        guard pod.isOnLostMachine else { return true }
+        return (try? await cluster.hasRecentHeartbeat(of: pod.node, in: state)) ?? true
     }
 
     /// The refusal because another pod is being deleted, and Muster may count on it; nil if there is none.
