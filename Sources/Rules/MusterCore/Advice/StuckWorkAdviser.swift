@@ -62,12 +62,8 @@ struct StuckWorkAdviser: ComponentWithAllocator {
                         .remove(node: node),
                         to: "remove \(node.text), so that it can join with a cleared disk")
                 ].map(adviser.addingOverrideIfNeeded)
-            // The server on a removed disk has rejoined by itself, and protected groups now need
-            // its copies. So a request to clear the disk has to accept that harm.
-            case .change(let node)
-            where refusal?.override == .protected
-                && nodes[node].map(cluster.hasRejoinedWithRemovedDisk) == true:
-                [adviser.addingOverride(.protected, in: cluster.adviceToReplaceDisk(of: node))]
+            case .change(let node) where refusal?.override == .protected && hasFailedDisk(node):
+                [adviceToClearDiskDespiteCopies(of: node)]
             // A member that has lost its disk and cannot be replaced may still be removed.
             case .change(let node) where nodes[node].map(cluster.mustRejoinAsNewMember) == true:
                 [Advice(.remove(node: node), to: "remove \(node.text)")].map(
@@ -84,6 +80,18 @@ struct StuckWorkAdviser: ComponentWithAllocator {
             groups[group]?.voters == [node]
         else { return accepted }
         return adviser.adviceToAddVoter(in: [group])
+    }
+
+    /// Whether the node cannot stay a member with its present disk: it has lost entries, or it was removed
+    /// and its server has rejoined by itself.
+    private func hasFailedDisk(_ node: NodeID) -> Bool {
+        nodes[node].map { cluster.hasLostEntries($0) || cluster.hasRejoinedWithRemovedDisk($0) }
+            ?? false
+    }
+
+    /// Protected groups need the copies on that disk, so the request has to accept their harm.
+    private func adviceToClearDiskDespiteCopies(of node: NodeID) -> Advice {
+        adviser.addingOverride(.protected, in: cluster.adviceToReplaceDisk(of: node))
     }
 
     /// Suggests promoting or removing the permanent learners that occupy the learner slots.
@@ -111,15 +119,19 @@ struct StuckWorkAdviser: ComponentWithAllocator {
                 let removal = Advice(.remove(node: node), to: "remove \(node.text) nevertheless")
                 return [cancel, adviser.addingOverride(override, in: removal)]
             }
-            // A node that replaces itself gets its advice from `adviceToGiveUpLastCopies` instead.
-            guard change.kind == .replace, !change.isInPlace, override == .protected else {
-                return [cancel]
-            }
+            // With an earlier disk, the advice comes from `adviceToGiveUpLastCopies` instead.
+            guard change.kind == .replace, override == .protected,
+                !change.isInPlace || cluster.refusalIfLastCopiesAreMissing(on: node) == nil
+            else { return [cancel] }
             let replacement = Advice(
                 .replace(node: node, with: change.joiningNode.node),
                 to: "replace \(node.text) nevertheless")
             return [cancel, adviser.addingOverride(override, in: replacement)]
-        case .move(let group): return groups[group]?.move?.oldNode.map(adviceToKeepReplicas) ?? []
+        case .move(let group):
+            guard let node = groups[group]?.move?.oldNode else { return [] }
+            let needsLoss = refusal?.override == .protected && hasFailedDisk(node)
+            return adviceToKeepReplicas(node)
+                + (needsLoss ? [adviceToClearDiskDespiteCopies(of: node)] : [])
         case nil: return []
         }
     }
