@@ -158,6 +158,39 @@ import Testing
         #expect(try dryRun(action, after: script + "request remove r1\nwait 30s").word == .possible)
     }
 
+    @Test func `the count of working nodes omits removed ones, and needs a manager`() throws {
+        let state = try snapshot(after: Self.four + "request remove n4\nwait 20s").state
+        func label(_ problems: [Problem]) -> ResultValue? {
+            ClusterHealth(state: state, problems: problems, isUnknown: false)
+                .resultValue?["workingLabel"]
+        }
+        #expect(state.nodes[n4]?.liveness == .up && label([]) == .text("3 of 3"))
+        #expect(label([Problem(.noManager, "no manager runs")]) == nil)
+    }
+
+    @Test func `a stream that is being copied has one count of its copies`() throws {
+        func stream(working: [String], behind: [String]) -> Inventory {
+            var group = ProtectedGroups(
+                "orders", copies: working.map { NodeID(unchecked: $0) },
+                behind: behind.map { NodeID(unchecked: $0) }, needed: 2)
+            (group.kind, group.wanted, group.isProved) = ("stream", 3, true)
+            var inventory = Inventory()
+            inventory.protected = [group]
+            return inventory
+        }
+        var scene = IncidentScene()
+        try scene.play(["\(IncidentScene.threeVoters)"])
+        scene.runner.world.state.nodes.updateAll {
+            $0.inventory = stream(working: ["n1", "n2"], behind: ["n3"])
+        }
+        scene.runner.world.state.nodes.update(n3) {
+            $0.inventory = stream(working: [], behind: ["n3"])
+        }
+        let copies = scene.findings.filter { $0.cause.code == .copiesMissing }
+        #expect(copies.flatMap(\.symptoms).count == 1, "\(scene.text)")
+        #expect(scene.text.contains("2 of 3 copies work"))
+    }
+
     @Test func `a removed node shows no groups`() throws {
         var snapshot = try snapshot(after: Self.four + "request remove n4\nwait 20s")
         snapshot.state.nodes.update(n4) {

@@ -41,7 +41,7 @@ export function cluster(name, context) {
       const state = data.status.clusters[0];
       return [
         heading(name, 'now', null, health(state.health), h('ul.facts', null,
-          h('li', null, h('b', null, `${state.up - (state.serversDown ?? 0)} of ${state.nodes - state.gone}`), ' nodes up'),
+          state.workingLabel && h('li', null, h('b', null, state.workingLabel), ' nodes up'),
           state.serversDown > 0 && h('li', null, h('b', null, state.serversDown), state.serversDown === 1 ? ' server down' : ' servers down'),
           state.listVersion ? h('li', null, 'version ', h('b', null, state.listVersion)) : h('li', null, h('b', null, state.groups), state.groups === 1 ? ' group' : ' groups'),
           h('li', null, 'Muster ', h('b', null, state.activity)),

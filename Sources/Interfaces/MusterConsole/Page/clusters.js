@@ -65,6 +65,6 @@ function table(clusters, reasons) {
       h('td', null, health(each.health)), h('th', {scope: 'row'}, h('a', {href: view(each.cluster)}, each.cluster)),
       h('td.why', null, each.health === 'well' ? '' : reason(reasons.get(each.cluster))),
       h('td.number', null, each.activity),
-      h('td.number', null, `${each.up - (each.serversDown ?? 0)} of ${each.nodes - each.gone}`), h('td.number', null, each.groups),
+      h('td.number', null, each.workingLabel ?? 'not known'), h('td.number', null, each.groups),
       h('td.number', null, each.changes || '–'), h('td.number', null, each.removals || '–'), h('td.number', null, ago(each.at))))));
 }

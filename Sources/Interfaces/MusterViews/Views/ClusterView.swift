@@ -72,6 +72,12 @@ extension ClusterState {
 
     fileprivate var agentsUpCount: Int { nodes.values.count(where: \.countsAsUp) }
 
+    fileprivate var workingNodesLabel: String {
+        let present = allNodes.filter { membership(of: $0) != .removed }
+        let working = present.count { nodes[$0]?.countsAsUp == true && !isServerDown(on: $0) }
+        return "\(working) of \(present.count)"
+    }
+
     /// Nil instead of 0.
     fileprivate var reportedServersDownCount: Int? {
         let count = nodes.keys.count { isServerDown(on: $0) }
@@ -183,6 +189,11 @@ package struct ClusterHealth: ResultObject {
             health.isUnknown && !health.isManaged || health.isLate
                 ? nil : health.state.agentsUpCount
         },
+        .init(
+            "workingLabel",
+            "how many of the nodes that were not removed work, for people; absent: no manager records that",
+            .hidden
+        ) { $0.isManaged ? $0.state.workingNodesLabel : nil },
     ]
 
     private static let serverMembers: [ResultForm<ClusterHealth>.Member] = [

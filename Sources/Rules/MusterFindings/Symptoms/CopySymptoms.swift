@@ -32,13 +32,13 @@ struct CopySymptoms {
     private let examined: ExaminedCluster
     /// The protected groups, as reported by the nodes that are up.
     private let allGroups: [ProtectedGroups]
-    /// Those of them that hold user data.
+    /// Those of them that hold user data, each once.
     private let userGroups: [ProtectedGroups]
 
     init(examined: ExaminedCluster) {
         self.examined = examined
         allGroups = examined.state.nodesWithValidInventory.flatMap { $0.inventory?.protected ?? [] }
-        userGroups = allGroups.filter { !$0.belongsToEngine }
+        userGroups = ProtectedGroupSurvey(examined.state).groups
     }
 
     private var state: ClusterState { examined.state }
