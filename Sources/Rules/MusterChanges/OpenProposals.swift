@@ -47,7 +47,7 @@ package struct OpenProposals: ComponentWithAllocator {
             // In that case the successor must be a different node.
             let isInPlace = proposal.action == .replace(node: node, with: node)
             let applies =
-                nodeState.liveness == .up && !nodeState.stopAnnounced
+                !nodeState.isAgentAway
                 && nodeState.leaving != isInPlace
                 && cluster.mustRejoinAsNewMember(nodeState)
             return applies && !isBusy ? nil : .ended(node, .noReplacementToPropose)
@@ -71,7 +71,7 @@ package struct OpenProposals: ComponentWithAllocator {
             nodeState.identity.node, JoinAdmission(situation), Joins(allocator)
         )
         if let busy = RequestAdmission(situation).refusalIfBusy(node) { return busy }
-        if nodeState.liveness != .up || nodeState.stopAnnounced || nodeState.leaving {
+        if nodeState.isAgentAway || nodeState.leaving {
             return .nodeDown(node)
         }
         if let tombstone = tombstones[nodeState.identity.store],

@@ -41,7 +41,7 @@ struct ForgetRequests: ComponentWithAllocator {
 
     /// Forgets the cluster. No node may be up, and the cluster must have no policy or no members.
     func eventsForgettingCluster(by request: RequestID) throws(RefusalError) -> [Event] {
-        if let node = nodes.first(where: { $0.value.liveness == .up && !$0.value.stopAnnounced }) {
+        if let node = nodes.first(where: { !$0.value.isAgentAway }) {
             throw RefusalError(.stillUp(node.key))
         }
         if situation.hasPolicy, let node = nodes.keys.first(where: { cluster.isMember($0) }) {

@@ -177,8 +177,7 @@ struct StopProof: RuleComponent {
         }
         for nodeWithCopy in ProtectedCopies(situation).groups(on: node).flatMap(\.copies)
         where nodeWithCopy != node {
-            guard let other = cluster.nodes[nodeWithCopy], other.liveness == .up,
-                !other.stopAnnounced
+            guard let other = cluster.nodes[nodeWithCopy], !other.isAgentAway
             else { continue }
             if other.lastHeard(evidence) <= other.earliestUsableReportTime(after: requestTime) {
                 silent[nodeWithCopy] = true

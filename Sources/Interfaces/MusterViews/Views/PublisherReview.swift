@@ -138,7 +138,7 @@ struct PublisherReview {
 
     /// An agent that cannot observe its server says so itself.
     private func missingReport(about group: GroupID, _ known: NodeState) -> [PublisherMistake] {
-        guard known.liveness == .up, !known.stopAnnounced, known.problems.isEmpty,
+        guard !known.isAgentAway, known.problems.isEmpty,
             now - known.started > state.lease, known.listed(group) != nil || !known.blank,
             let heard = evidence.nodes[node], heard.identity == known.identity,
             !heard.answersQuestions

@@ -56,7 +56,7 @@ extension Placement.Host {
         let isUp =
             nodeState.liveness != .down && nodeState.conflict == nil && nodeState.regressed == nil
         let isEligible =
-            nodeState.liveness == .up && !nodeState.stopAnnounced && !nodeState.reportsTrouble
+            !nodeState.isAgentAway && !nodeState.reportsTrouble
             && !nodeState.missesLastCopies && cluster.refusalIfForeignData(nodeState) == nil
             && !nodeState.isHeld(at: moment) && !nodeState.flaps.isFlapping(at: moment)
         self.init(

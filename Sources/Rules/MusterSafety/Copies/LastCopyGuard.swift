@@ -150,7 +150,7 @@ package struct LastCopyGuard: RuleComponent {
     private func reportsWorkingCopy(_ nodeWithCopy: NodeID, of groups: ProtectedGroups) -> Bool {
         // This server has no agent that could confirm the copy, so believe the engine's report.
         guard let other = nodes[nodeWithCopy] else { return true }
-        guard other.liveness == .up, !other.stopAnnounced,
+        guard !other.isAgentAway,
             tombstones[other.identity.store] == nil,
             cluster.refusalIfMemberOnOtherDisk(other.identity) == nil,
             !other.problems.contains(where: \.code.meansServerFailure)

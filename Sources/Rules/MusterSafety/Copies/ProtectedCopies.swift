@@ -170,7 +170,7 @@ package struct ProtectedCopies: RuleComponent {
         }
         let servesAfterRemoval =
             nodeState.inventory?.protected.contains(where: \.outlivesRemoval) == true
-        return nodeState.liveness == .up && !nodeState.stopAnnounced && !nodeState.isHeld(at: now)
+        return !nodeState.isAgentAway && !nodeState.isHeld(at: now)
             && (tombstones[nodeState.identity.store] == nil || servesAfterRemoval)
             && cluster.refusalIfMemberOnOtherDisk(nodeState.identity) == nil
             && !nodeState.problems.contains { $0.code.meansServerFailure && !$0.keepsVoting }

@@ -50,7 +50,7 @@ package struct PendingEvidence: RuleComponent {
     }
 
     private func isExpectedToSendGroupReports(_ nodeState: borrowing NodeState) -> Bool {
-        nodeState.liveness == .up && !nodeState.stopAnnounced
+        !nodeState.isAgentAway
             && !nodeState.problems.contains {
                 $0.code.meansServerFailure && $0.group == nil && !$0.keepsVoting
             }

@@ -60,7 +60,7 @@ extension ClusterState {
     /// Whether the node is running again after its disk was removed or replaced, and needs an
     /// operator's request to rejoin.
     package func needsRequestToRejoin(_ node: NodeID) -> Bool {
-        guard let nodeState = nodes[node], nodeState.liveness == .up, !nodeState.stopAnnounced,
+        guard let nodeState = nodes[node], !nodeState.isAgentAway,
             !nodeState.leaving,
             !isMember(node), nodeWithChange(blocking: node) == nil,
             let last = newestTombstone(of: node)
