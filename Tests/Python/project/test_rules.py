@@ -134,7 +134,7 @@ PRINTERS = re.compile(r"Sources/\w+/(muster/|muster-simulate/|MusterCommandLine/
                       r"|Tests/|examples/|Benchmarks/muster-benchmarks/|scripts/")
 UNCHECKED = r"@unchecked Sendable|nonisolated\(unsafe\)|Unmanaged\.passRetained"
 # The core translates old forms. The model has their types and codes, and the wire their fields.
-OLD_FORMS = re.compile(r"Sources/(Domain|Rules)/(Muster\w+/OldForms/|MusterModel/Refusals/Refusal(\+Code)?\.swift)")
+OLD_FORMS = re.compile(r"Sources/(Domain|Rules)/(Muster\w+/OldForms/|MusterModel/Refusals/Refusal(\+StoredReason)?\.swift)")
 PLACE = re.compile(r'(?<![\w}.])/(home(?!/op\b)|root|Users|work)/|"/tmp/')
 
 # The rule, the files to which it applies, the function that finds violations, and a file that violates it.

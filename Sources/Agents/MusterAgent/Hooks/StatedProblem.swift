@@ -18,6 +18,7 @@ struct StatedProblem: WireObject {
         guard let list else { return [] }
         var problems: [NodeProblem] = []
         for item in try list.array() {
+            // Reading it as an object names the error of any other item.
             if let text = try? item.string() {
                 problems.append(NodeProblem(untyped: code, text))
             } else {

@@ -52,6 +52,7 @@ actor StopJudge {
     private func isAgentHeard(in pod: Pod, _ state: ClusterState?) async -> Bool {
         guard let state, state.isHeard(pod) else { return false }
         guard pod.isOnLostMachine else { return true }
+        // If the heartbeats cannot be read, the pod needs a permit.
         return (try? await cluster.hasRecentHeartbeat(of: pod.node, in: state)) ?? true
     }
 
