@@ -1,8 +1,11 @@
 """Tests that the backups and the access folders of released versions still work."""
+import contextlib
 import gzip
+import itertools
 import json
 import pathlib
 import shutil
+import sqlite3
 import unittest
 
 import pytest
@@ -26,12 +29,16 @@ class FrozenCase(unittest.TestCase):
 
 class HeartbeatFileTests(FrozenCase):
     def test_a_new_heartbeat_follows_the_one_in_the_file(self) -> None:
-        for folder in self.frozen("heartbeats"):
-            with self.subTest(folder), ServedLog(MUSTER) as log:
+        # After a reboot, the old heartbeat is copied to the beginning of a new range of offsets.
+        offsets = {pathlib.Path("/proc/sys/kernel/random/boot_id").read_text().strip(): 1, "an earlier boot": 10**12 + 1}
+        for folder, boot in itertools.product(self.frozen("heartbeats"), offsets):
+            with self.subTest(f"{folder}, {boot}"), ServedLog(MUSTER) as log:
                 for packed in folder.iterdir():
                     (log.folder / packed.stem).write_bytes(gzip.decompress(packed.read_bytes()))
+                with contextlib.closing(sqlite3.connect(log.folder / "muster.db")) as file, file:
+                    file.execute("UPDATE heartbeat_loan SET boot_id = ?", [boot])
                 said = log.muster("publish", "heartbeat", "--cluster", "orders", "--node", "n1", "--store", "1" * 32, "-o", "json").stdout
-                self.assertEqual(json.loads(said)["offset"], "1")
+                self.assertEqual(json.loads(said)["offset"], str(offsets[boot]))
 
 
 class BackupTests(FrozenCase):
