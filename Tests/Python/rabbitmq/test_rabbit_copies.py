@@ -365,10 +365,11 @@ class CopyTests(unittest.TestCase):
     def test_half_declared_quorum_queues_let_a_broker_return_on_a_new_disk(self):
         for name, size in {"half": 3, "pair": 2}.items():
             self.victim.evaluate(HALF_DECLARE_QUORUM.format(name=name, size=size, started=2))
+        if not is_old(self.first):
+            self.skip_if_queue_recovers("half", "finish_declarations")
         self.powers_off()
         self.victim.lose_disk()
         self.muster.beside(self.victim)
-        self.skip_if_queue_recovers("half", "finish_declarations")
         self.advice("finish_declarations")()
         self.assert_waits("the quorum queue pair")
         self.gives_up("pair")

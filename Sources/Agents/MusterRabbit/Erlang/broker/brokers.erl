@@ -5,8 +5,14 @@
 %% other members answers. The result is the number of queues that still name it.
 release(Text) ->
   Node = binary_to_atom(Text, utf8),
+  each(fun(Q) -> take_lead(server(Q), Node) end, naming(Node)),
   each(fun(Q) -> release(Q, Node) end, [Q || Q <- naming(Node), leads(Q)]),
   length(needing(Node)).
+
+%% RabbitMQ 4.3 refills the members of a reset broker by itself, and one may be elected. No other broker could remove it then.
+take_lead(Server, Node) ->
+  IsLedThere = lists:member(Node, nodes()) andalso ra_leaderboard:lookup_leader(Server) =:= {Server, Node},
+  IsLedThere andalso is_pid(whereis(Server)) andalso (catch ra:transfer_leadership({Server, Node}, {Server, node()})).
 
 release(Q, Node) ->
   Id = {element(1, amqqueue:get_pid(Q)), node()},
