@@ -117,6 +117,12 @@ extension HookCheck {
         signal(SIGCONT, followers)
         guard followers.count > 1, !tested.contains(.term), report?.view?.missing[.term] == false
         else { return }
+        // A server that has not rejoined yet could delay the next election for longer than the check waits.
+        for member in members {
+            _ = try await wait(member) { seen in
+                seen.groups.contains { $0.state == .candidate } ? "it has no leader" : nil
+            }
+        }
         tell("observe, after the leader was killed")
         signal(SIGKILL, [try await leader().node])
         _ = try await leader()
