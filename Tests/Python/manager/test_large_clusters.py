@@ -9,14 +9,13 @@ import time
 import unittest
 
 import pytest
-from fixtures import large_fleet
+from fixtures import built, large_fleet
 from serving.browser import Browser
 from serving.served import WAIT, World
-from fixtures import images
 
-pytestmark = [pytest.mark.step("large-clusters", "package"), pytest.mark.image, pytest.mark.unbuilt]
+pytestmark = pytest.mark.step("large-clusters", "serving")
 
-MUSTER = str(images.PROGRAM)
+MUSTER = str(built.MUSTER)
 POLICY = ["--join-policy", "listed", "--heartbeat-interval", "1s", "--lease", "3s", "--trust-delay", "1s", "--removal-delay", "10s",
           "--stabilization", "1s", "--observation-interval", "1s", "--voters-max", "99", "--voters-min", "2"]
 # The time limit for each change in seconds, sufficient for a slow machine.

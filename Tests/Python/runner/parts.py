@@ -34,7 +34,7 @@ ALL = [
     Part("zookeeper", 3, patience=SLOW_SERVERS),
     Part("rabbitmq", 3, patience=SLOW_SERVERS),
     Part("guides", 4, patience=SLOW_SERVERS),
-    Part("trials", 3, patience=SLOW_SERVERS),
+    Part("trials", 2, patience=SLOW_SERVERS),
     Part("image", 1, "test-package"),
     Part("package", 3, "test-package", SLOW_SERVERS),
     Part("kubernetes", 3, patience=SLOW_SERVERS),
