@@ -48,7 +48,7 @@ let components = [
         "Rules/MusterCore", situation,
         ["MusterSafety", "MusterReports", "MusterLiveness", "MusterAdmission", "MusterPlanner"],
         ["MusterIntents", "MusterAllocator", "MusterChanges", "MusterPermits", "MusterMemberList"]),
-    module("Rules/MusterFindings", situation, ["MusterAllocator", "MusterCore"]),
+    module("Rules/MusterFindings", situation, ["MusterSafety", "MusterAllocator", "MusterCore"]),
 ]
 
 let logs = [
@@ -112,7 +112,7 @@ let simulation = [
         "muster-demo", in: "Sources/Simulation/muster-demo", results, services,
         ["MusterEtcd", "MusterReading", "MusterHTTP", "MusterFleet", "MusterDemoCommand"]),
     module(
-        "Simulation/MusterSimulation", rules, ["MusterFindings"],
+        "Simulation/MusterSimulation", rules, ["MusterSafety", "MusterFindings"],
         ["MusterManager", "MusterAgent", "MusterViews", "MusterTesting", "MusterFleet"]),
     module("Simulation/MusterSimulateCommand", ["MusterCommandLine"]),
     program(

@@ -1,5 +1,6 @@
 import MusterCore
 import MusterModel
+import MusterSafety
 import MusterState
 import Testing
 
@@ -55,7 +56,58 @@ struct AssessmentTests {
     mutating func `only a voter shows that a silent leader works`(role: MemberRole) throws {
         world.state.groups[group]?.configuration?.members[2].role = role
         try hearOnly((2, role == .voter ? .follower : .learner, leader))
-        #expect(inspection.isFollowed(leader) == (role == .voter))
+        #expect((inspection.witness(for: leader) == .follower) == (role == .voter))
+    }
+
+    @Test mutating func `a majority that confirms its leader is not lost while agents are silent`()
+        throws
+    {
+        var view = try #require(world.evidence.groups[group]?.view?.view)
+        for place in view.members.indices.dropFirst() {
+            view.members[place].contactAge = nil
+            world.state.nodes[VotingGroup.name(place)]?.liveness = .down
+        }
+        try hearOnly((0, .leader, leader), view: view)
+        #expect(inspection.health(of: group).condition == .unknown)
+    }
+
+    @Test(arguments: [(6, true), (4, false)])
+    mutating func `a contact is a witness only if it is recent with the age of its report`(
+        tenthsOfLease: Int, isTooOld: Bool
+    ) throws {
+        let age = world.state.lease * tenthsOfLease / 10
+        var view = try #require(world.evidence.groups[group]?.view?.view)
+        view.members[1].contactAge = age
+        try hearOnly((0, .leader, leader), view: view)
+        world.state.at = world.state.at + age
+        #expect(inspection.witness(for: VotingGroup.name(1)) == (isTooOld ? nil : .leader(leader)))
+    }
+
+    @Test(arguments: [NodeState.Liveness.up, .down])
+    mutating func `only an agent that is heard shows that its server has failed`(
+        liveness: NodeState.Liveness
+    ) throws {
+        try hearOnly()
+        var node = try #require(world.state.nodes[leader])
+        (node.liveness, node.problems) = (liveness, [NodeProblem(untyped: .serverDown, "ended")])
+        #expect(inspection.assessment(of: node).hasFailed == (liveness == .up))
+    }
+
+    @Test func `a disk has one condition`() throws {
+        let member = try #require(world.state.nodes[leader])
+        let loss = Refusal.storeRegressed(in: group, leader, LogIndex(1), LogIndex(2))
+        func condition(_ change: (inout NodeState) -> Void) -> DiskCondition {
+            var node = member
+            change(&node)
+            return world.state.disk(of: node)
+        }
+        let otherDisk = NodeIdentity(
+            node: leader, store: Identifier(high: 99, low: 99), start: Incarnation(1))
+        #expect(condition { $0.blank = false } == .works)
+        #expect(condition { ($0.blank, $0.groups) = (true, []) } == .empty)
+        #expect(condition { ($0.blank, $0.regressed) = (false, loss) } == .lostEntries(loss))
+        #expect(condition { ($0.blank, $0.identity) = (false, otherDisk) } == .other)
+        #expect(condition { ($0.blank, $0.identity) = (true, otherDisk) } == .lost(isEmpty: true))
     }
 
     @Test func `problems differ by their names and their advice, but not by their measurements`() {

@@ -22,7 +22,7 @@ extension MemberRecord {
         address = known.address
         zone = known.zone
         groups = Self.entries(of: node, known, in: state)
-        isFresh = known.blank && known.groups.isEmpty && state.engine == nil && state.groups.isEmpty
+        isFresh = known.content == .nothing && state.engine == nil && state.groups.isEmpty
         removalDue = known.removal?.due
         // A refused join does not matter after a request has added the node.
         let isIn = membership != .known && membership != .removed

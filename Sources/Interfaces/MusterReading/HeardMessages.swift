@@ -92,7 +92,7 @@ package struct HeardMessages {
         var unheard: [NodeID] = []
         for member in observation.view.members {
             let node = member.member.node
-            guard state.nodes.look(node, { $0.liveness == .up }) == true,
+            guard state.nodes.look(node, { $0.agent.isHeard }) == true,
                 let own = seen.members[node],
                 own.outOfContactSince == nil, own.caughtUpSince != nil
             else { return nil }

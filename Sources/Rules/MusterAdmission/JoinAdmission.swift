@@ -87,7 +87,7 @@ package struct JoinAdmission: RuleComponent {
         let (node, store) = (nodeState.identity.node, nodeState.identity.store)
         if cluster.isMember(node) { return nil }
         let other = nodes.first {
-            $0.value.identity.store == store && $0.value.liveness == .up && cluster.isMember($0.key)
+            $0.value.identity.store == store && $0.value.agent.isHeard && cluster.isMember($0.key)
         }
         return other.map {
             .unsupported(
@@ -99,7 +99,7 @@ package struct JoinAdmission: RuleComponent {
         let node = nodeState.identity.node
         if nodeState.address.isEmpty || cluster.isMember(node) { return nil }
         let other = nodes.first {
-            nodes.shareAddress(node, $0.key) && $0.value.liveness == .up && cluster.isMember($0.key)
+            nodes.shareAddress(node, $0.key) && $0.value.agent.isHeard && cluster.isMember($0.key)
         }
         return other.map {
             .unsupported(

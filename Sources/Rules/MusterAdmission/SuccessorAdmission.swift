@@ -45,7 +45,7 @@ package struct SuccessorAdmission: RuleComponent {
         guard situation.hasPolicy else { return [] }
         let wanted = groupsNeedingSuccessor(for: node)
         return nodes.filter { name, nodeState in
-            if name == node || nodeState.liveness != .up { return false }
+            if name == node || !nodeState.agent.isHeard { return false }
             switch nodeState.role {
             case .readonly: return false
             case .replica: return wanted.allSatisfy { groups[$0]?.member(name)?.role == .learner }
@@ -69,7 +69,7 @@ package struct SuccessorAdmission: RuleComponent {
     package func refusalIfUnfit(_ successor: NodeState, for node: NodeID) -> Refusal? {
         let name = successor.identity.node
         let isInPlace = name == node
-        if successor.liveness != .up || !situation.hasRecentHeartbeat(name)
+        if !successor.agent.isHeard || !situation.hasRecentHeartbeat(name)
             || successor.stopAnnounced
         {
             return .nodeDown(name)
@@ -81,7 +81,7 @@ package struct SuccessorAdmission: RuleComponent {
         }
         if let conflict = successor.conflict { return conflict }
         if isInPlace {
-            return cluster.hasEmptyDisk(successor) ? nil : refusalToClearDisk(successor)
+            return cluster.disk(of: successor).isEmpty ? nil : refusalToClearDisk(successor)
         }
         if let refusal = JoinAdmission(situation).refusalIfNodeIsUnfit(successor) { return refusal }
         let wanted = cluster.groups(of: node)
@@ -105,8 +105,13 @@ package struct SuccessorAdmission: RuleComponent {
     /// protects data that the quorum proofs do not cover, such as that of unreported groups.
     private func refusalToClearDisk(_ nodeState: NodeState) -> Refusal? {
         let node = nodeState.identity.node
-        if cluster.hasLostEntries(nodeState) { return nil }
-        if !cluster.hasUnusableData(nodeState) { return .alreadyMember(node) }
+        switch cluster.disk(of: nodeState) {
+        case .lostEntries: return nil
+        case .lost, .shortLog, .other, .removed: break
+        case .foreign, .empty, .works:
+            let isRemoved = tombstones[nodeState.identity.store] != nil
+            if nodeState.serverFailure == nil && !isRemoved { return .alreadyMember(node) }
+        }
         if let foreign = cluster.refusalIfForeignData(nodeState)
             ?? DataAdoption(cluster).refusalIfExcludedByAdoption(nodeState)
         {

@@ -40,3 +40,9 @@ package protocol AllocationStrategy {
     /// The refusal if members cannot be promoted or demoted.
     func refusalToChangeRole(of node: NodeID) -> Refusal?
 }
+
+extension AllocationStrategy {
+    /// Whether one change can replace the node in all its groups, such as after the loss of its disk.
+    /// Otherwise each group repairs its own replica with a move.
+    package func replaces(_ node: NodeID) -> Bool { refusalToReplace(node) == nil }
+}

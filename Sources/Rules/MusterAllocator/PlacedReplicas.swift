@@ -30,7 +30,7 @@ struct PlacedReplicas: AllocationStrategy, ComponentWithAllocator {
     /// away, and an operator has to remove the node and add it again.
     func verdict(onJoined nodeState: NodeState) -> Verdict? {
         guard nodeState.isAdmitted else { return nil }
-        guard let lostEntries = nodeState.regressed else { return .settled }
+        guard let lostEntries = cluster.disk(of: nodeState).missingEntries else { return .settled }
         let node = nodeState.identity.node
         return cluster.isInAnyGroup(node)
             ? waitBuilder.waitForReplicas(toLeave: node)

@@ -73,7 +73,7 @@ package struct AddressRepair: RuleComponent {
     /// Why the address cannot be corrected now, even by request; nil if it can.
     private var refusalToCorrectAddress: Refusal? {
         if !cluster.isMemberWithCurrentDisk(nodeState.identity) { return .notMember(node) }
-        if nodeState.isAgentAway { return .nodeDown(node) }
+        if nodeState.agent != .works { return .nodeDown(node) }
         if let refusal = nodeState.conflict ?? cluster.refusalIfForeignData(nodeState) {
             return refusal
         }

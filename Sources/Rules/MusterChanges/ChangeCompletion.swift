@@ -119,7 +119,7 @@ struct ChangeCompletion: ComponentWithAllocator {
                     .prepending(
                         nodeChange.eventsRecordingRemoval + eventsRecordingRemovalOfFormerDisks))
         }
-        if situation.hasPolicy, let nodeState = nodes[node], nodeState.liveness == .down,
+        if situation.hasPolicy, let nodeState = nodes[node], nodeState.agent == .down,
             situation.hasReached(nodeState.livenessSince + policy.catchUpTimeout)
         {
             return .act(ChangeRecovery(nodeChange).eventsStallingChange(.nodeDown(node)))
@@ -155,7 +155,7 @@ struct ChangeCompletion: ComponentWithAllocator {
     /// the node is down or has lost the disk, because waiting for a report would not help then.
     private var mayBeInUnreportedGroup: Bool {
         guard let nodeState = nodes[node], nodeState.identity.store == change.store,
-            nodeState.liveness != .down, tombstones[change.store] == nil
+            nodeState.agent != .down, tombstones[change.store] == nil
         else { return false }
         return cluster.unreportedGroups(of: node).contains {
             strategy.mayBeMember(nodeState, ofUnreported: $0)

@@ -40,7 +40,9 @@ struct ChangeRecovery: ComponentWithAllocator {
         if change.kind == .join, !ownedSeats.contains(where: \.step.added) {
             return .act(Joins(allocator).eventsRestartingJoin(change, nodeState))
         }
-        if change.rejoinsAfterClearingDisk && nodeChange.mayHaveLeftAnyGroup && nodeState.blank {
+        if change.rejoinsAfterClearingDisk && nodeChange.mayHaveLeftAnyGroup
+            && nodeState.content.wasEmptyAtStart
+        {
             // Do not let the node rejoin if it has announced that it leaves the cluster.
             if nodeState.leaving { return .act(nodeChange.eventsToEnd(.ended(node, .nodeLeaves))) }
             return eventsContinuingReplacement(with: node).map(Verdict.act)
@@ -154,7 +156,7 @@ struct ChangeRecovery: ComponentWithAllocator {
     func verdictRetryingChange() throws(RefusalError) -> Verdict {
         switch change.kind {
         case .join:
-            guard let nodeState = nodes[node], nodeState.liveness == .up else {
+            guard let nodeState = nodes[node], nodeState.agent.isHeard else {
                 return waitBuilder.waitForAgent(of: node)
             }
             if let conflict = nodeState.conflict {
@@ -227,7 +229,7 @@ struct ChangeRecovery: ComponentWithAllocator {
     /// The events that continue the replacement with `name` as the successor; nil if that node is
     /// not eligible.
     private func eventsContinuingReplacement(with name: NodeID) -> NonEmptyEvents? {
-        guard let nodeState = nodes[name], nodeState.liveness == .up, nodeState.conflict == nil,
+        guard let nodeState = nodes[name], nodeState.agent.isHeard, nodeState.conflict == nil,
             !nodeState.stopAnnounced, !nodeState.leaving,
             evidence.node(name)?.identity == nodeState.identity,
             // A disk that is recorded as removed is acceptable if some group still has it: an

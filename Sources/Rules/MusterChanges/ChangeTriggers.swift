@@ -29,7 +29,7 @@ package struct ChangeTriggers: ComponentWithAllocator {
 
     /// Starts the change that the node needs, or says why no change starts.
     package func verdict(on node: NodeID) -> Verdict {
-        guard situation.hasPolicy, let nodeState = nodes[node], nodeState.liveness == .up else {
+        guard situation.hasPolicy, let nodeState = nodes[node], nodeState.agent.isHeard else {
             return .settled
         }
         if let wait = waitBeforeAnyChange(of: nodeState) { return wait }
@@ -38,8 +38,8 @@ package struct ChangeTriggers: ComponentWithAllocator {
         }
         // Rules 1.4 and 1.5: a member that has lost its disk or log entries has to rejoin as a new
         // member.
-        if cluster.allocation.replacesLostDisksInPlace, cluster.mustRejoinAsNewMember(nodeState),
-            !nodeState.stopAnnounced,
+        if cluster.disk(of: nodeState).needsRejoin, strategy.replaces(node),
+            nodeState.agent == .works,
             !nodeState.leaving
         {
             guard let unconfirmedLoss = cluster.refusalIfOnlyLeaderReportsLoss(nodeState) else {
@@ -53,7 +53,7 @@ package struct ChangeTriggers: ComponentWithAllocator {
         {
             return verdict
         }
-        if nodeState.stopAnnounced { return .settled }
+        if nodeState.agent == .stopping { return .settled }
         if nodeState.leaving {
             return cluster.isMember(node)
                 ? Removals(allocator).verdictOnAutomaticRemoval(of: node, because: .leave)
@@ -111,7 +111,7 @@ package struct ChangeTriggers: ComponentWithAllocator {
         }
         // Somebody has added the node back manually, but its disk has lost log entries. An operator
         // has to resolve that.
-        if let lostEntries = nodeState.regressed, cluster.allocation.replacesLostDisksInPlace,
+        if case .shortLog(let lostEntries) = cluster.disk(of: nodeState), strategy.replaces(node),
             cluster.isMemberWithCurrentDisk(nodeState.identity)
         {
             return .wait(waitBuilder.wait(for: lostEntries, since: now))

@@ -35,7 +35,7 @@ package struct Joins: ComponentWithAllocator {
             }
             throw RefusalError(.busy(node, with: change, at: now))
         }
-        if nodeState.liveness != .up { throw RefusalError(.nodeDown(node)) }
+        if !nodeState.agent.isHeard { throw RefusalError(.nodeDown(node)) }
         try throwIfRefused(
             refusalToJoin(nodeState, as: role, in: selection) ?? strategy.refusalIfViewsAreUnusable)
         if groups.isEmpty { throw RefusalError(.noLeader(Term(0))) }
@@ -48,7 +48,7 @@ package struct Joins: ComponentWithAllocator {
         join.wipes = wipe != nil
         // Clear the disk only if the request names it and it has data. Check the node's groups too,
         // because a node that started empty may have received data since.
-        let clears = join.wipes && !(nodeState.blank && nodeState.groups.isEmpty)
+        let clears = join.wipes && nodeState.content != .nothing
         if clears || tombstones[join.store] != nil {
             try throwIfRefused(
                 ProtectedCopies(situation).refusalToRemove(disk: DepartingDisk(join)))
@@ -112,7 +112,8 @@ package struct Joins: ComponentWithAllocator {
         // Rejoining would clear the data on this removed disk. Allow that only if an operator has
         // requested the join after the removal.
         if let tombstone = tombstones[nodeState.identity.store], tombstone.reason != .silence,
-            !nodeState.blank, !(isSameDisk && join.reason == .request && tombstone.at <= join.began)
+            !nodeState.content.wasEmptyAtStart,
+            !(isSameDisk && join.reason == .request && tombstone.at <= join.began)
         {
             return earlier.eventsToEnd(.tombstoned(join.node, tombstone.reason.rawValue))
         }

@@ -82,7 +82,7 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
     package func additionalSeats(_ ownedSeats: [Seat]) -> [Seat] {
         guard ownedSeats.first?.want != .stopped else { return [] }
         let extendsToNewGroups =
-            change.kind == .join ? nodes[node]?.liveness == .up : change.kind.removesMember
+            change.kind == .join ? nodes[node]?.agent.isHeard == true : change.kind.removesMember
         return extendsToNewGroups ? seats(onlyAdditional: true) : []
     }
 
@@ -122,7 +122,7 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
         // as removed, or if replicas are placed: another change or a move then removes it.
         let countsOnlyOwnDisk =
             change.kind == .replace || tombstones[change.store] != nil
-            || !cluster.allocation.replacesLostDisksInPlace
+            || !strategy.replaces(node)
         return cluster.groups(of: node).contains { group in
             guard let member = groups.look(group, { $0.member(node) }) ?? nil else { return false }
             return change.isInPlace
@@ -183,7 +183,7 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
 
     private func refusalIfNoLongerNeeded(_ ownedSeats: [Seat]) -> Refusal? {
         let nodeState = nodes[node]
-        let isHeardAgain = change.reason == .silence && nodeState?.liveness == .up
+        let isHeardAgain = change.reason == .silence && nodeState?.agent.isHeard == true
         switch change.kind {
         case .join:
             // Somebody has made the node a member manually, so its disk must not be cleared.
@@ -192,7 +192,7 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
             }
             // End the join if the member has lost log entries, so that it can rejoin with a cleared
             // disk.
-            if let nodeState, let lostEntries = nodeState.regressed,
+            if let nodeState, let lostEntries = cluster.disk(of: nodeState).missingEntries,
                 cluster.isMemberWithCurrentDisk(nodeState.identity)
             {
                 return lostEntries
@@ -213,15 +213,15 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
             // replace that disk.
             if let nodeState, change.isInPlace, !change.rejoinsAfterClearingDisk,
                 nodeState.identity.store == change.joiningNode.store,
-                cluster.hasLostEntries(nodeState)
+                case .lostEntries(let refusal) = cluster.disk(of: nodeState)
             {
-                return nodeState.regressed
+                return refusal
             }
             if mayHaveLeftAnyGroup { return nil }
             if !change.isInPlace { return isHeardAgain ? .inContactAgain(node) : nil }
             // A node that is down cannot rejoin. End this change, so that the node can be removed
             // like any silent node.
-            if change.isAutomatic && nodeState?.liveness == .down { return .nodeDown(node) }
+            if change.isAutomatic && nodeState?.agent == .down { return .nodeDown(node) }
             return cluster.isMember(node) ? nil : .ended(node, .noLongerMember)
         // Do not demote a member whose disk is lost, because it has to be replaced instead.
         case .demote where nodeState?.identity.store == change.store:
@@ -240,7 +240,7 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
         }
         if mayHaveLeftAnyGroup { return nil }
         let nodeState = nodes[node]
-        if nodeState?.liveness == .down { return .nodeDown(node) }
+        if nodeState?.agent == .down { return .nodeDown(node) }
         if change.isInPlace && nodeState?.leaving == true { return .ended(node, .nodeLeaves) }
         return cluster.isMember(node) ? nil : .ended(node, .noLongerMember)
     }

@@ -47,12 +47,12 @@ package struct OpenProposals: ComponentWithAllocator {
             // In that case the successor must be a different node.
             let isInPlace = proposal.action == .replace(node: node, with: node)
             let applies =
-                !nodeState.isAgentAway
+                nodeState.agent == .works
                 && nodeState.leaving != isInPlace
-                && cluster.mustRejoinAsNewMember(nodeState)
+                && cluster.disk(of: nodeState).needsRejoin
             return applies && !isBusy ? nil : .ended(node, .noReplacementToPropose)
         case .removal, .replacement:
-            guard let removal = nodeState.removal, nodeState.liveness == .down else {
+            guard let removal = nodeState.removal, nodeState.agent == .down else {
                 return .inContactAgain(node)
             }
             return isBusy ? RequestAdmission(situation).refusalIfBusy(node) : removal.blocked
@@ -63,7 +63,7 @@ package struct OpenProposals: ComponentWithAllocator {
     /// proposal either replaces the node in place, or is about a leaving node that is up.
     private func isAboutLostDisk(_ proposal: Proposal, _ nodeState: NodeState) -> Bool {
         proposal.action == .replace(node: proposal.node, with: proposal.node)
-            || nodeState.leaving && nodeState.liveness == .up
+            || nodeState.leaving && nodeState.agent.isHeard
     }
 
     private func refusalIfJoinNoLongerApplies(_ nodeState: NodeState) -> Refusal? {
@@ -71,7 +71,7 @@ package struct OpenProposals: ComponentWithAllocator {
             nodeState.identity.node, JoinAdmission(situation), Joins(allocator)
         )
         if let busy = RequestAdmission(situation).refusalIfBusy(node) { return busy }
-        if nodeState.isAgentAway || nodeState.leaving {
+        if nodeState.agent != .works || nodeState.leaving {
             return .nodeDown(node)
         }
         if let tombstone = tombstones[nodeState.identity.store],

@@ -66,9 +66,7 @@ package struct Replacements: ComponentWithAllocator {
         switch reason {
         case .silence: return verdictOnAutomaticReplacement(of: node, with: nil, because: .silence)
         case .leave:
-            guard let nodeState = nodes[node], cluster.mustRejoinAsNewMember(nodeState) else {
-                return nil
-            }
+            guard cluster.disk(of: node)?.needsRejoin == true else { return nil }
             return verdictOnAutomaticReplacement(of: node, with: successor, because: .policy)
         case .request, .policy, .replaced: return nil
         }
@@ -93,12 +91,13 @@ package struct Replacements: ComponentWithAllocator {
     ) -> Bool {
         let node = nodeState.identity.node
         let returnsByItself =
-            !cluster.allocation.replacesLostDisksInPlace || !cluster.isMember(node)
+            !strategy.replaces(node) || !cluster.isMember(node)
             || changes[node]?.isInPlace == true || !SecondMembers(cluster).all(of: node).isEmpty
         guard successor ?? node == node, returnsByItself else { return false }
         if ProtectedCopies(situation).refusalIfLastCopiesAreMissing(on: node) != nil { return true }
         let isOnNewDisk =
-            nodeState.blank || cluster.refusalIfMemberOnOtherDisk(nodeState.identity) != nil
+            nodeState.content.wasEmptyAtStart
+            || cluster.refusalIfMemberOnOtherDisk(nodeState.identity) != nil
         return successor != nil && !request.risks.isEmpty && isOnNewDisk
     }
 
@@ -117,7 +116,7 @@ package struct Replacements: ComponentWithAllocator {
         // If the node replaces itself and its disk is not empty, it leaves all groups, has the disk
         // cleared, and then rejoins.
         let isRemoved = tombstones[successor.identity.store] != nil
-        let clearsDisk = name == node && (!cluster.hasEmptyDisk(successor) || isRemoved)
+        let clearsDisk = name == node && (!cluster.disk(of: successor).isEmpty || isRemoved)
         if clearsDisk { store = successor.identity.store }
         let groupsAsVoter = cluster.groups(of: node).filter { group in
             // Skip groups in which the node already votes with its new disk, because nothing is
@@ -162,7 +161,10 @@ package struct Replacements: ComponentWithAllocator {
         _ wanted: NodeID?, of node: NodeID, on store: StoreID, for request: Request?
     ) throws(RefusalError) -> NodeState {
         let hasReturnedWithoutData =
-            nodes[node].map { $0.identity.store != store || cluster.hasLostEntries($0) } ?? false
+            switch cluster.disk(of: node) {
+            case .lostEntries: true
+            default: nodes[node].map { $0.identity.store != store } ?? false
+            }
         guard
             let name = wanted ?? (hasReturnedWithoutData ? node : nil)
                 ?? successorAdmission.bestSuccessor(for: node, byRequest: request != nil),

@@ -58,7 +58,7 @@ package struct RequestsOnExistingChanges: ComponentWithAllocator {
         // If the node is down, record the cancellation, so that automation does not try to remove
         // it again during this outage.
         let cancellationEvents =
-            nodes[node]?.liveness == .down && change.kind != .join ? [removalCancelled] : []
+            nodes[node]?.agent == .down && change.kind != .join ? [removalCancelled] : []
         switch change.kind {
         case .promote, .demote, .transfer: return nodeChange.eventsToEnd(reason)
         // It is too late to cancel in two cases. The successor may vote in some groups but not in

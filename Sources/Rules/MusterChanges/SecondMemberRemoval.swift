@@ -75,7 +75,7 @@ struct SecondMemberRemoval: ComponentWithAllocator {
     /// the owner. Nil for other changes, and if that record would end a change of the owner.
     func eventsCompleting(_ removal: NodeChange) -> NonEmptyEvents? {
         let change = removal.change
-        guard change.kind.isRemoval, cluster.allocation.replacesLostDisksInPlace,
+        guard change.kind.isRemoval, strategy.replaces(change.node),
             let owner = SecondMembers(cluster).owner(of: change.node, on: change.store),
             changes[owner.identity.node] == nil, owner.removal == nil
         else { return nil }

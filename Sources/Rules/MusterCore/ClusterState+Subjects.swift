@@ -47,7 +47,7 @@ extension ClusterState {
             nodeSubjects.append(.change(node))
         }
         result += groupsWithPendingWork(reportedGroups) + nodeSubjects + requests
-        if reportedGroups == nil && (allocation.movesReplicasIndividually || !drains.isEmpty) {
+        if reportedGroups == nil && (isPlaced || !drains.isEmpty) {
             result.append(.placement)
         }
         return result
@@ -71,12 +71,12 @@ extension ClusterState {
     /// - Parameter reportedGroups: the groups in which to check the node's membership; nil for all
     ///   groups.
     private func mayNeedChange(_ nodeState: NodeState, _ reportedGroups: [GroupID]?) -> Bool {
-        guard nodeState.liveness == .up, nodeState.conflict == nil else { return false }
+        guard nodeState.agent.isHeard, nodeState.conflict == nil else { return false }
         let identity = nodeState.identity
         if nodeState.leaving || tombstones.look(identity.store, { !$0.stopped }) ?? false {
             return true
         }
-        if nodeState.regressed != nil && isMember(identity.node) { return true }
+        if disk(of: nodeState).missingEntries != nil && isMember(identity.node) { return true }
         if hasRejoinedWithRemovedDisk(nodeState) { return true }
         if !SecondMembers(self).all(of: identity.node).isEmpty { return true }
         return !groups.isEmpty && !isMember(identity.node)
@@ -110,7 +110,7 @@ extension ClusterState {
     /// issued a command, only that change and its groups are evaluated.
     package func subjectsToEvaluate(after events: [Event]) -> [Subject] {
         if let list = ListSubjects(self) { return list.after(events) }
-        guard !allocation.movesReplicasIndividually, changes.count == 1, waiting.isEmpty else {
+        guard !isPlaced, changes.count == 1, waiting.isEmpty else {
             return subjectsToEvaluate(afterReportOf: nil)
         }
         for event in events {

@@ -181,7 +181,7 @@ struct Decider: ComponentWithAllocator {
         else { return }
         let change = changes[node]
         // Rule 6.10: a leave supersedes a join, a promotion or a demotion.
-        if nodes.look(node, { $0.leaving && $0.liveness == .up }) == true, let change,
+        if nodes.look(node, { $0.leaving && $0.agent.isHeard }) == true, let change,
             change.kind.givesWayToRemoval,
             !listener(
                 .removal(node),

@@ -24,7 +24,7 @@ struct ForgetRequests: ComponentWithAllocator {
         let requestAdmission = RequestAdmission(situation)
         try throwIfRefused(requestAdmission.refusalIfUnknown(node))
         let isMember = cluster.isMember(node)
-        guard let nodeState = nodes[node], !isMember, nodeState.liveness != .up else {
+        guard let nodeState = nodes[node], !isMember, !nodeState.agent.isHeard else {
             throw RefusalError(isMember ? .stillMember(node) : .stillUp(node))
         }
         if let group = sharedGroupWithUnknownMembers(of: nodeState) {
@@ -41,7 +41,7 @@ struct ForgetRequests: ComponentWithAllocator {
 
     /// Forgets the cluster. No node may be up, and the cluster must have no policy or no members.
     func eventsForgettingCluster(by request: RequestID) throws(RefusalError) -> [Event] {
-        if let node = nodes.first(where: { !$0.value.isAgentAway }) {
+        if let node = nodes.first(where: { $0.value.agent == .works }) {
             throw RefusalError(.stillUp(node.key))
         }
         if situation.hasPolicy, let node = nodes.keys.first(where: { cluster.isMember($0) }) {

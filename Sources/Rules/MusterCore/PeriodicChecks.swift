@@ -81,7 +81,7 @@ struct PeriodicChecks: RuleComponent {
         guard nodeState.conflict == nil, nodeState.strays.isEmpty, nodeState.overruledIn.isEmpty
         else { return false }
         let node = nodeState.identity.node
-        if nodeState.liveness == .down {
+        if nodeState.agent == .down {
             return !cluster.isMember(node)
                 && !evidence.hasNews(of: node, after: nodeState.livenessSince)
         }

@@ -150,7 +150,7 @@ struct RequestDispatcher: ComponentWithAllocator {
         try throwIfRefused(new.invalidity)
         // Placement cannot be switched off during a move, because nodes would then join all groups
         // and conflict with that move.
-        if new.replicas == 0, cluster.allocation.movesReplicasIndividually,
+        if new.replicas == 0, cluster.isPlaced,
             let (group, move) = cluster.movesByGroup.first
         {
             throw RefusalError(.busy(move.change.node, with: move.change, group: group, at: now))

@@ -7,7 +7,7 @@ package import MusterVerdicts
 extension ClusterState {
     /// The running members on which a copy of a protected group lags, although other copies work.
     package var nodesWithLaggingCopies: [NodeID] {
-        let running = nodes.filter { $0.value.liveness == .up && isMember($0.key) }
+        let running = nodes.filter { $0.value.agent.isHeard && isMember($0.key) }
         return running.flatMap { $0.value.inventory?.protected ?? [] }
             .filter { $0.lacksCopies && !$0.copies.isEmpty }.flatMap(\.behind).distinct
             .filter { node in running.contains { $0.key == node } }
@@ -16,7 +16,7 @@ extension ClusterState {
     /// Whether the node's agent is up and reports that its server does not answer. False for a
     /// removed node, which needs no server.
     package func isServerDown(on node: NodeID) -> Bool {
-        guard let nodeState = nodes[node], nodeState.liveness == .up else { return false }
+        guard let nodeState = nodes[node], nodeState.agent.isHeard else { return false }
         return nodeState.problems.present.contains {
             $0.code == .serverDown || $0.code == .serverSilent
         }
@@ -30,13 +30,13 @@ extension ClusterState {
 
     /// The nodes whose reports of protected groups count.
     var nodesWithValidInventory: [NodeState] {
-        nodes.values.filter { $0.liveness == .up && tombstones[$0.identity.store] == nil }
+        nodes.values.filter { $0.agent.isHeard && tombstones[$0.identity.store] == nil }
     }
 
     /// Whether the cluster has nodes, but all their disks are empty and no group has been observed.
     package var hasNoServer: Bool {
         !nodes.isEmpty && groups.values.allSatisfy { $0.configuration == nil && $0.leader == nil }
-            && nodes.values.allSatisfy(\.blank) && !hasMemberList
+            && nodes.values.allSatisfy(\.content.wasEmptyAtStart) && !hasMemberList
     }
 
     /// Whether Muster waits for Raft groups, although no node has ever mentioned an engine.
@@ -53,7 +53,7 @@ extension ClusterState {
     /// Whether the node's server is stopped on purpose: on a new disk, Muster starts the server
     /// only when the node gets its first replica.
     func waitsForFirstReplica(_ node: NodeID) -> Bool {
-        guard allocation.movesReplicasIndividually, let nodeState = nodes[node], nodeState.blank
+        guard isPlaced, let nodeState = nodes[node], nodeState.content.wasEmptyAtStart
         else { return false }
         let hasFailedToStart = seats.all.contains {
             $0.node == node && $0.step.name == .start && $0.step.attempt > 1
@@ -70,7 +70,7 @@ extension ClusterState {
     /// Whether the node replaces its earlier disk, and Muster is about to start its server.
     func waitsToRejoin(_ node: NodeID) -> Bool {
         guard let change = changes[node], change.kind == .replace, change.isInPlace,
-            !change.isStalled, nodes[node]?.blank == true
+            !change.isStalled, nodes[node]?.content.wasEmptyAtStart == true
         else { return false }
         return seats.of(.change(node)).contains {
             [.seed, .start, .learner].contains($0.step.name) && $0.step.attempt == 1
@@ -125,7 +125,7 @@ extension Wait {
 extension NodeState {
     /// For a silent node, when it was last heard. A failure that its agent had reported until then is part of the same outage.
     var startOfOutage: Timestamp {
-        let failures = problems.present.filter(\.code.meansServerFailure).compactMap(\.since)
-        return failures.reduce(onsets?.silence ?? livenessSince, min)
+        let silence = onsets?.silence ?? livenessSince
+        return min(serverFailure?.since ?? silence, silence)
     }
 }

@@ -45,8 +45,7 @@ package enum DiskClearance: Sendable {
         return recovered.map(\.group).filter { id in
             guard let group = state.groups[id], group.voters.contains(node) else { return false }
             let others = group.voters.filter { $0 != node }.compactMap { state.nodes[$0] }.count {
-                $0.liveness == .up && $0.regressed == nil
-                    && group.has($0.identity.node, on: $0.identity.store)
+                $0.agent.isHeard && group.member($0.identity.node).map($0.hasData) == true
             }
             return group.voters.count - others >= Proof.quorum(of: group.voters.count)
         }

@@ -1,5 +1,6 @@
 internal import MusterCore
 internal import MusterModel
+internal import MusterSafety
 internal import MusterState
 internal import MusterVerdicts
 
@@ -13,6 +14,7 @@ struct ExaminedCluster {
     let verdicts: ClusterVerdicts
     let inspection: ClusterInspection
     private(set) var health = SortedMap<GroupID, GroupHealth>()
+    private(set) var assessments = SortedMap<NodeID, NodeAssessment>()
     private let adviceIndex: AdviceIndex
 
     init(_ state: ClusterState, _ evidence: Evidence, now: Timestamp, healthTime: Timestamp) {
@@ -22,6 +24,9 @@ struct ExaminedCluster {
         adviceIndex = AdviceIndex(state.problemAdvice(evidence: evidence, at: now, verdicts))
         for group in state.groups.keys {
             _ = health.append(group, inspection.health(of: group))
+        }
+        for (node, nodeState) in state.nodes where !state.hasMemberList {
+            _ = assessments.append(node, inspection.assessment(of: nodeState))
         }
     }
 
@@ -36,7 +41,7 @@ struct ExaminedCluster {
     /// The running nodes that have never been members, and that no change concerns.
     var waitingNodes: [NodeID] {
         state.nodes.filter { node, nodeState in
-            nodeState.liveness == .up && !state.isMember(node) && state.changes[node] == nil
+            nodeState.agent.isHeard && !state.isMember(node) && state.changes[node] == nil
                 && state.newestTombstone(of: node) == nil
         }.map(\.key)
     }
@@ -51,6 +56,14 @@ struct ExaminedCluster {
         return requests.first(where: wouldBeAccepted).map { [$0] } ?? []
     }
 
+    /// When automation will remove a silent node; nil unless only its removal delay holds that up.
+    func timeOfRemoval(of node: NodeID) -> Timestamp? {
+        guard case .removalDelay? = verdicts[.removal(node)].wait?.reason,
+            case .waiting(let due) = RemovalPhase(of: node, in: state, at: healthTime)
+        else { return nil }
+        return due
+    }
+
     /// Whether the node has sent a heartbeat within the last lease.
     func isHeard(_ node: NodeID) -> Bool {
         evidence.nodes[node].map { healthTime - $0.heard.appended <= state.lease } ?? false
@@ -59,15 +72,15 @@ struct ExaminedCluster {
     /// Whether the journal has no node with the member's name, and no agent is heard under that name.
     func hasNoAgent(_ member: NodeID) -> Bool { state.nodes[member] == nil && !isHeard(member) }
 
-    /// Whether other members have contact with the node's server, whatever its own agent says.
-    func isServerInContact(_ node: NodeID) -> Bool {
-        inspection.leader(reaching: node) != nil || inspection.isFollowed(node)
+    /// Who has contact with the node's server; nil if the server has failed or nothing is known.
+    func witness(for node: NodeID) -> ServerCondition.Witness? {
+        assessments[node].map(\.server.witness) ?? inspection.witness(for: node)
     }
 
     /// Whether the node's agent reports another disk, while its server goes on as the earlier member. The agent
     /// then looks at the wrong folder, or has lost only its own files.
     func hasServerOnEarlierDisk(_ node: NodeID, in group: GroupID) -> Bool {
-        guard let nodeState = state.nodes[node], nodeState.liveness == .up,
+        guard let nodeState = state.nodes[node], nodeState.agent.isHeard,
             nodeState.problems.contains(where: { $0.code == .wrongServer }),
             state.refusalIfWrongData(of: node)?.code == .storeChanged
         else { return false }
@@ -86,7 +99,7 @@ struct ExaminedCluster {
     /// The members that the node's server cannot reach, although both servers run.
     func unreachedMembers(of node: NodeID) -> [NodeID] {
         func isRunningMember(_ node: NodeID) -> Bool {
-            state.nodes[node]?.liveness == .up && state.isMember(node)
+            state.nodes[node]?.agent.isHeard == true && state.isMember(node)
                 && !state.isServerDown(on: node) && !hasNeverRun(node)
         }
         let reported = (state.nodes[node]?.problems ?? []).flatMap { problem in
@@ -105,7 +118,7 @@ struct ExaminedCluster {
 
     /// Whether a new member has shown no server yet. Its agent reports no failure, because an empty disk needs no server.
     private func hasNeverRun(_ node: NodeID) -> Bool {
-        guard let nodeState = state.nodes[node], nodeState.blank,
+        guard let nodeState = state.nodes[node], nodeState.content.wasEmptyAtStart,
             case let groups = state.groups(of: node), !groups.isEmpty
         else { return false }
         return !groups.contains {
@@ -125,8 +138,6 @@ struct ExaminedCluster {
         guard let nodeState = state.nodes[node], nodeState.ordinaryHold == nil,
             let granted = nodeState.permits?.all.map(\.claim.since).min()
         else { return true }
-        return !nodeState.problems.contains { problem in
-            problem.code.meansServerFailure && problem.since.map { $0 < granted } == true
-        }
+        return nodeState.serverFailure?.since.map { $0 >= granted } ?? true
     }
 }

@@ -1,3 +1,4 @@
+internal import MusterCore
 package import MusterModel
 internal import MusterState
 
@@ -21,17 +22,21 @@ package enum JoinObstacle: Sendable {
             self = .serverCannotStart(node, problem)
             return
         }
-        let groups = Self.groups(joinedBy: change, state)
-        let refusals = groups.compactMap { Self.refusalIfNoSlotFrees(for: change, in: $0, state) }
-        if let refusal = refusals.first {
+        guard state.policy != nil else { return nil }
+        let inspection = state.inspection(evidence: evidence, at: state.at)
+        let refusals = Self.groups(joinedBy: change, state).compactMap { id in
+            inspection.refusalToAddLearner(
+                node, to: id, beside: Self.learnersStaying(in: id, beside: change, state),
+                without: Self.votersAway(from: id, during: change, state, evidence))
+        }
+        // An engine without learners adds voters directly.
+        if let refusal = refusals.first(where: { $0.code == .learnerSlot && !$0.nodes.isEmpty }) {
             self = .noLearnerSlot(node, refusal)
-            return
+        } else if let refusal = refusals.first(where: { $0.code == .allVotersNeeded }) {
+            self = .voterIsAway(node, refusal)
+        } else {
+            return nil
         }
-        let absences = groups.lazy.compactMap {
-            Self.refusalIfVotersAreAway(for: change, in: $0, state, evidence)
-        }
-        guard let refusal = absences.first else { return nil }
-        self = .voterIsAway(node, refusal)
     }
 
     /// The same for a node that a request admits without a change, so that it gets replicas later.
@@ -44,11 +49,13 @@ package enum JoinObstacle: Sendable {
 
     private static func groups(joinedBy change: Change, _ state: ClusterState) -> [GroupID] {
         if change.kind == .replace { return state.groups(of: change.node) }
-        guard change.kind == .join, !state.allocation.movesReplicasIndividually else { return [] }
-        return switch change.groups {
-        case .all: state.groups.keys
-        case .list(let groups): groups
-        }
+        guard change.kind == .join, !state.isPlaced else { return [] }
+        let wanted =
+            switch change.groups {
+            case .all: state.groups.keys
+            case .list(let groups): groups
+            }
+        return wanted.filter { state.groups[$0]?.has(change.node) == false }
     }
 
     private static func problemPreventingStart(in change: Change, _ state: ClusterState)
@@ -73,36 +80,29 @@ package enum JoinObstacle: Sendable {
     }
 
     /// A voter that a change is taking out is no obstacle.
-    private static func refusalIfVotersAreAway(
-        for change: Change, in id: GroupID, _ state: ClusterState, _ evidence: Evidence
-    ) -> Refusal? {
-        guard change.kind == .join, let group = state.groups[id], let leader = group.leader,
-            !group.has(change.node),
-            state.nodes[leader]?.listed(id)?.capabilities.addNeedsAllVoters == true
-        else { return nil }
-        let away = group.voters.filter { voter in
+    private static func votersAway(
+        from id: GroupID, during change: Change, _ state: ClusterState, _ evidence: Evidence
+    ) -> [NodeID] {
+        guard change.kind == .join, let group = state.groups[id] else { return [] }
+        return group.voters.filter { voter in
             switch VoterTrouble(of: voter, in: id, state, evidence) {
             case .serverStopped, .outOfContact: state.changes[voter] == nil
             case .behind, .campaigning, nil: false
             }
         }
-        return away.isEmpty ? nil : .allVotersNeeded(in: id, away)
     }
 
-    private static func refusalIfNoSlotFrees(
-        for change: Change, in id: GroupID, _ state: ClusterState
-    ) -> Refusal? {
-        guard let policy = state.policy, let group = state.groups[id], let leader = group.leader,
-            change.kind == .replace || !group.has(change.node),
-            let capabilities = state.nodes[leader]?.listed(id)?.capabilities
-        else { return nil }
-        let slots = Int(min(policy.learnersMax, capabilities.learnersMax))
-        let learners = (group.configuration?.members ?? []).filter { $0.role == .learner }
-        let staying = learners.map(\.node).filter { learner in
+    private static func learnersStaying(
+        in id: GroupID, beside change: Change, _ state: ClusterState
+    )
+        -> [NodeID]
+    {
+        let learners = (state.groups[id]?.configuration?.members ?? []).filter {
+            $0.role == .learner
+        }
+        return learners.map(\.node).filter { learner in
             let isChanging = state.seats[learner, id].map(state.isInProgress) ?? false
             return !isChanging && learner != change.node && learner != change.joiningNode.node
         }
-        guard slots > 0, staying.count >= slots else { return nil }
-        return Refusal.learnerSlot(in: id, staying, slots)
     }
 }

@@ -132,7 +132,7 @@ package struct WantedSeats: RuleComponent {
             return false
         }
         return situation.capabilities(of: group, for: seat.node).votesOnStart
-            && nodes.look(seat.node) { $0.liveness == .up && $0.identity.store == seat.store }
+            && nodes.look(seat.node) { $0.agent.isHeard && $0.identity.store == seat.store }
                 == true
             && ObservedGroup(situation, group).mayAddItselfAsVoter(seat)
     }

@@ -120,7 +120,7 @@ package struct PendingRemovals: RuleComponent {
     /// removal delay; nil once they have.
     private func refusalIfLeadersHaveNotConfirmed(_ node: NodeID) -> Refusal? {
         let groupsOfNode = cluster.groups(of: node)
-        if cluster.allocation.needsEveryLeaderToConfirmSilence {
+        if !cluster.isPlaced {
             return groupsOfNode.lazy.compactMap { contactReport(of: $0, about: node).refusal }.first
         }
         // Rule 8.4: with many groups, some leader is always unable to report. So one confirming

@@ -63,11 +63,10 @@ package struct PermitProgress: RuleComponent {
         }
         // End the permit if the node has lost its data. The node would never catch up, and the
         // permit would block its replacement.
-        let hasLostDisk =
-            nodeState.regressed != nil
-            || cluster.refusalIfMemberOnOtherDisk(nodeState.identity) != nil
-        if hasLostDisk && !server.isAgentUnavailable {
-            return permit.eventsToEnd(on: node, .diskLost)
+        switch cluster.disk(of: nodeState) {
+        case .lost, .lostEntries, .shortLog, .other:
+            if nodeState.agent == .works { return permit.eventsToEnd(on: node, .diskLost) }
+        case .foreign, .removed, .empty, .works: break
         }
         guard let finish = permit.finish else {
             let isBack = isSeenRunning(after: permit.claim.since) && hasCaughtUp(for: permit)
@@ -114,7 +113,7 @@ package struct PermitProgress: RuleComponent {
     /// unavailable.
     private func isStoppedOrShuttingDown(after moment: Timestamp) -> Bool {
         guard let answer = server.stopAnswer(after: moment) else {
-            return server.isAgentUnavailable
+            return nodeState.agent != .works
         }
         return answer.machine.shutsDown || server.state(after: moment).runningProcess == nil
     }

@@ -97,7 +97,8 @@ package struct PermitRequest: RuleComponent {
     /// The events that start transferring the node's leaderships. A group is skipped if it has no
     /// suitable new leader now, or if a move or transfer is already running in it.
     private var eventsTransferringLeaderships: [Event] {
-        guard situation.hasPolicy, !nodeState.hasPartialFailure, !cluster.isPaused(at: now),
+        guard situation.hasPolicy, nodeState.serverFailure?.extent != .service,
+            !cluster.isPaused(at: now),
             [policy.join, policy.promotion, policy.removal, policy.replacement].contains(.act)
         else { return [] }
         var groupsByTarget = SortedMap<NodeID, [GroupID]>()

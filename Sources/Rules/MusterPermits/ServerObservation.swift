@@ -31,20 +31,18 @@ struct ServerObservation: RuleComponent {
 
     private var node: NodeID { nodeState.identity.node }
 
-    /// Whether the node's agent is silent or has announced its stop, so that waiting for its report
-    /// is pointless.
-    var isAgentUnavailable: Bool { nodeState.isAgentAway }
-
     /// The agent's answer to a `StopQuestion` that was asked at or after `moment`; nil if there is
     /// none.
     func stopAnswer(after moment: Timestamp) -> StopAnswer? {
-        nodeEvidence?.answer.flatMap { $0.question >= moment && !isAgentUnavailable ? $0 : nil }
+        nodeEvidence?.answer.flatMap {
+            $0.question >= moment && nodeState.agent == .works ? $0 : nil
+        }
     }
 
     /// Whether the node's agent has sent, after `moment`, all reports that a permit needs. Also
     /// true if the agent is unavailable.
     func hasReported(after moment: Timestamp) -> Bool {
-        if isAgentUnavailable { return true }
+        if nodeState.agent != .works { return true }
         guard let nodeEvidence, nodeEvidence.heard.appended > moment else { return false }
         if nodeEvidence.answersQuestions { return stopAnswer(after: moment)?.check != nil }
         // Wait for a new agent's first heartbeat, because its announcement does not say whether it
@@ -56,7 +54,7 @@ struct ServerObservation: RuleComponent {
 
     /// When the agent last observed its server; nil if that was not after `moment`.
     func observationTime(after moment: Timestamp) -> Timestamp? {
-        guard let nodeEvidence, !isAgentUnavailable else { return nil }
+        guard let nodeEvidence, nodeState.agent == .works else { return nil }
         if nodeEvidence.answersQuestions {
             return stopAnswer(after: moment).map { nodeEvidence.heard.appended - $0.age }
         }
@@ -76,12 +74,12 @@ struct ServerObservation: RuleComponent {
         var run = ServerRun(store: nodeState.identity.store, machineStart: answer?.machine.start)
         // A spare node runs no server, so the agent's own process is watched for the restart
         // instead.
-        let isSpare = nodeState.blank && nodeState.groups.isEmpty && !cluster.isMember(node)
+        let isSpare = nodeState.content == .nothing && !cluster.isMember(node)
         if let answer {
             run.serverStart = answer.serverStart
             if answer.server == .running { return .running(run) }
             if !isSpare { return answer.server == .stopped ? .stopped : .unknown }
-        } else if nodeEvidence?.answersQuestions == true || isAgentUnavailable {
+        } else if nodeEvidence?.answersQuestions == true || nodeState.agent != .works {
             return .unknown
         } else if ServerLiveness(situation).isStopped(nodeState, after: moment) && !isSpare {
             return .stopped

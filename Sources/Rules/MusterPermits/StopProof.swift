@@ -49,7 +49,7 @@ struct StopProof: RuleComponent {
     /// The request, if groups that are created after it need no proof. Only the node's agent can tell
     /// in time that a group is older.
     private var requestExemptingNewGroups: WaitingRequest? {
-        server.isAgentUnavailable ? nil : waitingRequest
+        nodeState.agent != .works ? nil : waitingRequest
     }
 
     /// Returns the grant of the permit, or throws if the node may not stop.
@@ -101,9 +101,8 @@ struct StopProof: RuleComponent {
         if let group = unreported ?? ServerLiveness(situation).deletedGroupStillRunning(on: node) {
             return .noLeader(in: group, Term(0))
         }
-        let isServerUnobservedOrFailing = nodeState.problems.contains {
-            $0.code == .unobserved || $0.code == .accessRefused || $0.code.meansServerFailure
-        }
+        let isServerUnobservedOrFailing =
+            nodeState.isServerUnobserved || nodeState.serverFailure != nil
         return cluster.groups.isEmpty && isServerUnobservedOrFailing ? .noLeader(Term(0)) : nil
     }
 
@@ -177,7 +176,7 @@ struct StopProof: RuleComponent {
         }
         for nodeWithCopy in ProtectedCopies(situation).groups(on: node).flatMap(\.copies)
         where nodeWithCopy != node {
-            guard let other = cluster.nodes[nodeWithCopy], !other.isAgentAway
+            guard let other = cluster.nodes[nodeWithCopy], other.agent == .works
             else { continue }
             if other.lastHeard(evidence) <= other.earliestUsableReportTime(after: requestTime) {
                 silent[nodeWithCopy] = true
@@ -199,7 +198,7 @@ struct StopProof: RuleComponent {
     /// lost group on other nodes does not prevent the permit.
     private var mayVoteInRecreatedGroup: Bool {
         if isStoppedWithAlreadyDownOverride { return false }
-        if server.isAgentUnavailable, situation.hasPassed(requestTime + policy.lease) {
+        if nodeState.agent != .works, situation.hasPassed(requestTime + policy.lease) {
             return false
         }
         return PossibleGroups(of: node, in: cluster).all.contains { id in
@@ -229,7 +228,8 @@ struct StopProof: RuleComponent {
     ///
     /// Scripts pass `protected` out of habit, so a request has to name the group.
     private var refusalIfCopyMayHaveDiverged: Refusal? {
-        guard server.isAgentUnavailable, !nodeState.blank || nodeState.inventory != nil
+        guard nodeState.agent != .works,
+            !nodeState.content.wasEmptyAtStart || nodeState.inventory != nil
         else { return nil }
         let risks = AcceptedRisks(groups: request.riskedGroups)
         let harms = ProtectedCopies(situation).groups(on: node).filter(\.canDiverge)
@@ -243,7 +243,7 @@ struct StopProof: RuleComponent {
     }
 
     private var reasonEngineCheckIsUnavailable: String {
-        server.isAgentUnavailable
+        nodeState.agent != .works
             ? "the agent of the node is away" : "the node offers no such check"
     }
 

@@ -93,7 +93,7 @@ struct JoinSteps: PlannerComponent {
             return .act(eventsFailingStep(.catchUpTimeout(in: group, node, policy.startLimit)))
         }
         // A node that is down would occupy a learner slot without making progress.
-        if nodes[node]?.liveness == .down { throw RefusalError(.nodeDown(in: group, node)) }
+        if nodes[node]?.agent == .down { throw RefusalError(.nodeDown(in: group, node)) }
         // Some engines promote learners automatically, which would bypass the quorum proof. On
         // those, add a permanent non-voter instead.
         let asLearner = Command.Action.addMember(
@@ -158,7 +158,7 @@ struct JoinSteps: PlannerComponent {
         let joining = observedGroup.wantedSeats.filter { other in
             guard other.node != node, other.want == .voter, other.instead == nil,
                 cluster.isInProgress(other), let nodeState = nodes[other.node],
-                nodeState.liveness != .down,
+                nodeState.agent != .down,
                 nodeState.started <= step.since || !situation.hasReached(restartDeadline)
             else { return false }
             if other.step.name != .promote {

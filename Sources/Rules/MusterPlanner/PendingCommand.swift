@@ -148,7 +148,7 @@ struct PendingCommand: PlannerComponent {
     }
 
     private var isExecutorGone: Bool {
-        hasExecutorRestarted || nodes[command.executor.node]?.liveness == .down
+        hasExecutorRestarted || nodes[command.executor.node]?.agent == .down
     }
 
     // MARK: Views

@@ -74,12 +74,12 @@ struct ReplacementOrder: PlannerComponent {
             }
         }
         if !options.isReplacedInPlace, tombstones[successor.identity.store] == nil,
-            let lostEntries = successor.regressed
+            let lostEntries = cluster.disk(of: successor).missingEntries
         {
             return lostEntries
         }
         let isDownForTooLong =
-            successor.liveness == .down
+            successor.agent == .down
             && situation.hasReached(successor.livenessSince + policy.catchUpTimeout)
         return isDownForTooLong ? .nodeDown(in: group, name) : nil
     }

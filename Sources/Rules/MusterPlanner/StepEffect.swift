@@ -63,7 +63,7 @@ struct StepEffect: PlannerComponent {
     /// only at startup. This happens with replica placement, where a server keeps running after it
     /// has left its group.
     private var needsRestartToJoin: Bool {
-        cluster.allocation.allowsMembersWithoutReplicas && observedGroup.view(of: node) == nil
+        cluster.isPlaced && observedGroup.view(of: node) == nil
             && capabilities.votesOnStart
     }
 
@@ -97,7 +97,7 @@ struct StepEffect: PlannerComponent {
 
     private var hasNewBlankDisk: Bool {
         guard let nodeState = nodes[node] else { return false }
-        return nodeState.identity.store != store && nodeState.blank
+        return nodeState.identity.store != store && nodeState.content.wasEmptyAtStart
     }
 
     private func hasServerStarted(since issuedCommand: IssuedCommand?) -> Bool {
@@ -138,7 +138,7 @@ struct StepEffect: PlannerComponent {
     /// stays. A new voter raises the target size if the staying voters now exceed it. A leaving
     /// voter lowers it only if the step is in `stepsThatShrinkGroup`.
     private func eventsUpdatingTargetSize(of group: GroupID) -> [Event] {
-        guard cluster.allocation.derivesTargetSizeFromMembers else { return [] }
+        guard !cluster.isPlaced else { return [] }
         let desired = observedGroup.recordedState.desired
         switch step.name {
         case .promote, .learner:

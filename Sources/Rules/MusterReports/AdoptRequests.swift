@@ -29,7 +29,7 @@ package struct AdoptRequests: RuleComponent {
             return [.node(.logAccepted(node))]
         }
         for (group, state) in groups
-        where state.configuration != nil && cluster.allocation.derivesTargetSizeFromMembers {
+        where state.configuration != nil && !cluster.isPlaced {
             let voters = UInt32(clamping: state.voters.count)
             if voters != state.desired { events.append(.group(.desiredChanged(group, voters))) }
         }
@@ -40,7 +40,9 @@ package struct AdoptRequests: RuleComponent {
     /// The node must have caught up in all groups in which it votes. In addition, either only a
     /// leader has reported the loss, or a group has too few other voters for a replacement.
     package func mayAcceptShorterLog(of node: NodeID) -> Bool {
-        guard let nodeState = nodes[node], cluster.hasLostEntries(nodeState) else { return false }
+        guard let nodeState = nodes[node], case .lostEntries = cluster.disk(of: nodeState) else {
+            return false
+        }
         let groupsOfNode = cluster.groups(of: node).filter { cluster.isVoter(node, in: $0) }
             .map { ObservedGroup(situation, $0) }
         let cannotBeReplacedAutomatically =
@@ -99,6 +101,6 @@ package struct AdoptRequests: RuleComponent {
     }
 
     private func isUpWithRecentHeartbeat(_ nodeState: NodeState) -> Bool {
-        nodeState.liveness == .up && now - nodeState.lastHeard(evidence) <= policy.lease
+        nodeState.agent.isHeard && now - nodeState.lastHeard(evidence) <= policy.lease
     }
 }

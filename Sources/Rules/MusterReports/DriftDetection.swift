@@ -36,7 +36,7 @@ package struct DriftDetection: RuleComponent {
                     group, appeared: appeared.map(\.node), vanished: vanished.map(\.node),
                     changed: changed.map(\.node)))
         ]
-        guard cluster.allocation.derivesTargetSizeFromMembers else { return events }
+        guard !cluster.isPlaced else { return events }
         events += appeared.filter(wasOnlyReportedAsRemoved).map {
             .group(.removalWithdrawn(group, $0.node))
         }
@@ -60,7 +60,7 @@ package struct DriftDetection: RuleComponent {
     /// expected, for example after a cancelled removal. Groups with a command in progress are
     /// skipped.
     package var eventsRaisingTargetSizes: [Event] {
-        guard cluster.allocation.derivesTargetSizeFromMembers else { return [] }
+        guard !cluster.isPlaced else { return [] }
         let isAnyGroupAboveTargetSize = groups.hasValue { group in
             (group.configuration?.members.count { $0.role == .voter } ?? 0) > Int(group.desired)
         }

@@ -82,7 +82,7 @@ package struct NodeReports: RuleComponent {
     private func isOnReplacedDisk(_ identity: NodeIdentity, appendedAt: Timestamp) -> Bool {
         let nodeState = nodes[identity.node]
         let isDownOnPresentDisk =
-            nodeState.map { $0.liveness == .down && appendedAt > $0.livenessSince } ?? false
+            nodeState.map { $0.agent == .down && appendedAt > $0.livenessSince } ?? false
         if tombstones[identity.store]?.reason == .replaced { return !isDownOnPresentDisk }
         guard let change = changes[identity.node], change.kind == .replace, change.isInPlace,
             change.store == identity.store

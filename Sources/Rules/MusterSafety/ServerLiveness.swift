@@ -32,20 +32,64 @@ package struct ServerLiveness: RuleComponent {
     func isDead(_ node: NodeID) -> Bool {
         guard let nodeState = nodes[node] else { return false }
         return isStopped(nodeState)
-            || nodeState.liveness == .down && refusalIfLeaderReaches(node) == nil
+            || nodeState.agent == .down && refusalIfLeaderReaches(node) == nil
+    }
+
+    /// Whether a leader has not reached the node's server for as long as a member may take to catch up.
+    /// The server may run, for example without its data, but it makes no progress.
+    func isUnreachedForLong(_ node: NodeID) -> Bool {
+        func isUnreached(in id: GroupID) -> Bool {
+            let group = ObservedGroup(situation, id)
+            guard let since = group.reports.member(node)?.outOfContactSince,
+                GroupAvailability(group).freshLeaderReport != nil
+            else { return false }
+            return situation.hasReached(since + policy.catchUpTimeout)
+        }
+        let group = evidence.withoutRecordingReads {
+            cluster.groups(of: node).first(where: isUnreached)
+        }
+        return group.map(isUnreached) ?? false
+    }
+
+    /// Who has had contact with the node's server within the last lease; nil if no report shows that.
+    package func witness(for node: NodeID) -> ServerCondition.Witness? {
+        evidence.withoutRecordingReads {
+            let groupsOfNode = cluster.groups(of: node)
+            let leader = groupsOfNode.lazy.compactMap { group -> NodeID? in
+                guard let contact = lastContact(with: node, in: group),
+                    contact.ageOfReport + contact.age <= policy.lease
+                else { return nil }
+                return contact.leader
+            }.first
+            if let leader { return .leader(leader) }
+            let isFollowed = groupsOfNode.contains { group in
+                groups.look(group) { $0.leader == node } == true
+                    && FollowerReports(situation, group).isFollowedByAnotherVoter(node)
+            }
+            return isFollowed ? .follower : nil
+        }
+    }
+
+    /// What the confirmed leader of the group has last said about another member.
+    private func lastContact(with node: NodeID, in group: GroupID)
+        -> (leader: NodeID, age: Duration, ageOfReport: Duration)?
+    {
+        guard let report = evidence.group(group).view(of: node), report.view.confirmed,
+            report.leader.node != node, let age = report.view.members.first?.contactAge
+        else { return nil }
+        return (report.leader.node, age, now - report.heard.appended)
     }
 
     /// The refusal to remove a silent node if a leader still has contact with its server. In that
     /// case only the node's agent is down.
     package func refusalIfLeaderReaches(_ node: NodeID) -> Refusal? {
         func refusalIfInContact(in group: GroupID) -> Refusal? {
-            guard let leaderReport = evidence.group(group).view(of: node),
-                leaderReport.view.confirmed,
-                now - leaderReport.heard.appended <= policy.lease, leaderReport.leader.node != node,
-                let age = leaderReport.view.members.first?.contactAge, age <= policy.lease
+            // A removal also waits for a contact that is too old to be a witness.
+            guard let contact = lastContact(with: node, in: group),
+                max(contact.ageOfReport, contact.age) <= policy.lease
             else { return nil }
             return .stillInContact(
-                in: group, node, leaderReport.leader.node, silenceDuration(of: node), age)
+                in: group, node, contact.leader, silenceDuration(of: node), contact.age)
         }
         return evidence.withoutRecordingReads {
             cluster.groups(of: node).first { refusalIfInContact(in: $0) != nil }

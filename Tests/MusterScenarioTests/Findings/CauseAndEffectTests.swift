@@ -132,17 +132,20 @@ import Testing
         #expect(scene.problems.contains { $0.hasPrefix("networkPartition") } == lasts)
     }
 
-    @Test func `the start of a voter is advised before a forced recovery`() throws {
+    @Test func `no forced recovery is advised while a silent voter may have its data`() throws {
         let scene = try scene(IncidentScene.threeVoters, after: "silence n2 n3; wait 15s; disk n2")
         #expect(scene.problems == ["diskLost n2", "memberDown n3"])
         let worst = try #require(scene.findings.first).sentence
         #expect(
-            worst.contains(/start n3 again.*to go on alone/) && !worst.contains("start n2"),
+            worst.contains(/start n3 again.*follow the guide/) && !worst.contains("start n2"),
             "\(worst)")
+        #expect(!worst.contains("force"), "\(worst)")
     }
 
     @Test func `of several remaining voters none is named for a forced recovery`() throws {
-        let scene = try scene(IncidentScene.fiveVoters, after: "silence n3 n4 n5; wait 15s")
+        let scene = try scene(
+            IncidentScene.fiveVoters,
+            after: "silence n3 n4 n5; wait 15s; disk n3; disk n4; disk n5; wait 5s")
         let worst = try #require(scene.findings.first).sentence
         #expect(worst.contains("find the member with the newest data"), "\(worst)")
     }

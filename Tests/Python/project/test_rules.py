@@ -135,6 +135,8 @@ PRINTERS = re.compile(r"Sources/\w+/(muster/|muster-simulate/|MusterCommandLine/
 UNCHECKED = r"@unchecked Sendable|nonisolated\(unsafe\)|Unmanaged\.passRetained"
 # The core translates old forms. The model has their types and codes, and the wire their fields.
 OLD_FORMS = re.compile(r"Sources/(Domain|Rules)/(Muster\w+/OldForms/|MusterModel/Refusals/Refusal(\+StoredReason)?\.swift)")
+# The modules that set these fields, or assess them.
+RAW_FIELDS = re.compile(r"Sources/Rules/Muster(State|Liveness|MemberList)/")
 PLACE = re.compile(r'(?<![\w}.])/(home(?!/op\b)|root|Users|work)/|"/tmp/')
 
 # The rule, the files to which it applies, the function that finds violations, and a file that violates it.
@@ -180,6 +182,10 @@ RULES = [
      lambda file: file.path.startswith("Sources/") and not OLD_FORMS.match(file.path),
      lambda file: file.matches(r"[rR]ollingBack|sagaResumed|seatsDerived|isCancelledRemoval|copyStalled|(?<![\w)\]])\.backlog|Refusal\.backlog"),
      ("Sources/Rules/MusterCore/Sample.swift", "let x = Refusal(.backlog)\n")),
+    ("rules ask the assessment of a node, and not its raw fields",
+     lambda file: file.path.startswith("Sources/Rules/") and not RAW_FIELDS.match(file.path),
+     lambda file: file.matches(r"(?<!up)(?<=[\w?])\.(regressed|blank)\b|\.liveness [!=]= \.(up|down)|\(where: \\\.code\.meansServerFailure"),
+     ("Sources/Rules/MusterCore/Sample.swift", "let x = nodeState.regressed\n")),
     ("nothing is left to do later", lambda file: file.name != "test_rules.py",
      lambda file: [(number, line) for number, line in enumerate(file.lines, 1) if re.search(r"\b(TODO|FIXME|XXX)\b", line)],
      ("scripts/sample", "# FIXME\n")),

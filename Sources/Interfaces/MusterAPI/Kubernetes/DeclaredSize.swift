@@ -97,7 +97,7 @@ actor DeclaredSize {
     private func keepBudget(_ state: ClusterState, _ pods: [Pod], _ size: Int) async {
         guard var next = budget else { return }
         let coming = state.nodes.keys.filter {
-            ordinal(of: $0.text) ?? size < size && state.nodes[$0]?.liveness == .up
+            ordinal(of: $0.text) ?? size < size && state.nodes[$0]?.agent.isHeard == true
         }
         let surplus = state.nodes.keys.filter { ordinal(of: $0.text) ?? 0 >= size }
         isBudgetBehind = true
@@ -129,7 +129,7 @@ actor DeclaredSize {
                 "\(set) declares \(size) voters, and \(stopped) has not returned from its stop; see `kubectl describe pod \(stopped)`"
         }
         let absent = (0..<size).map { "\(set)-\($0)" }.first {
-            state?.nodes[NodeID(unchecked: $0)]?.liveness != .up
+            state?.nodes[NodeID(unchecked: $0)]?.agent.isHeard != true
         }
         let cause =
             obstacle ?? absent.map { "\($0) is not heard; see `kubectl describe pod \($0)`" }
@@ -190,7 +190,8 @@ actor DeclaredSize {
         let surplus = pods.filter { $0.place >= size }.map(\.node).reversed()
         let running = state.changes.values.filter { !$0.isStalled }
         let missing = wanted.filter { node in
-            running.isEmpty && state.changes[node] == nil && state.nodes[node]?.liveness == .up
+            running.isEmpty && state.changes[node] == nil
+                && state.nodes[node]?.agent.isHeard == true
                 && state.nodes[node]?.stopAnnounced == false
                 && !state.groups.keys.allSatisfy { state.isVoter(node, in: $0) }
         }
@@ -198,7 +199,7 @@ actor DeclaredSize {
             Self.takesPart(node, state) && !running.contains(where: \.kind.isRemoval)
         }
         let gone = surplus.filter {
-            !Self.takesPart($0, state) && state.nodes[$0]?.liveness == .down
+            !Self.takesPart($0, state) && state.nodes[$0]?.agent == .down
         }
         return missing.map { Step(kind: state.isMember($0) ? .promote : .add, node: $0) }
             + leaving.map { Step(kind: .remove, node: $0) }

@@ -109,6 +109,6 @@ extension Pod {
 extension ClusterState {
     /// Whether the agent of the pod's node is heard, and has not announced its stop.
     func isHeard(_ pod: Pod) -> Bool {
-        nodes[pod.node].map { !$0.isAgentAway } ?? false
+        nodes[pod.node].map { $0.agent == .works } ?? false
     }
 }

@@ -76,18 +76,18 @@ package struct ProbeProof {
         // The probe notices a removal only after some seconds.
         if state?.membership(of: pod.node) == .removed { return false }
         return !known.isHeld(at: now) && !hasJustFallenSilent(pod) && known.strays.isEmpty
-            && (known.liveness != .up || !known.problems.contains(where: \.code.meansServerFailure))
+            && (!known.agent.isHeard || known.serverFailure == nil)
     }
 
     private func isUnobserved(_ pod: Pod) -> Bool {
-        guard let known = state?.nodes[pod.node], known.liveness == .up else { return true }
+        guard let known = state?.nodes[pod.node], known.agent.isHeard else { return true }
         return known.problems.contains {
             [.accessRefused, .certificateInvalid, .unobserved].contains($0.code)
         }
     }
 
     private func hasJustFallenSilent(_ pod: Pod) -> Bool {
-        guard let known = state?.nodes[pod.node], known.liveness != .up else { return false }
+        guard let known = state?.nodes[pod.node], !known.agent.isHeard else { return false }
         return now - known.livenessSince < Self.silenceOfMachine
     }
 }

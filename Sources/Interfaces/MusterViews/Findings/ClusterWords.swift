@@ -77,7 +77,7 @@ struct ClusterWords {
                     "if the agents run, check that they reach Muster's log",
                     "if a machine is lost for good, bring the other agents back first. Its own finding then shows how to replace it, and you can repeat a request that was refused meanwhile",
                 ],
-                detail: nodes.contains { context.state.nodes[$0]?.liveness == .up }
+                detail: nodes.contains { context.state.nodes[$0]?.agent.isHeard == true }
                     ? "an agent is Muster's process beside a server; the servers may still work. No manager has recorded the silence yet. Managers and agents can be started in any order"
                     : nil)
         case .partition(let links):

@@ -22,18 +22,20 @@ struct GroupWords {
     /// Most of these sentences lack their subject, which is the group.
     func predicate(_ condition: GroupCondition) -> Wording {
         switch condition {
-        case .tooFewRunning(let running, let away):
+        case .tooFewRunning(let running, let away, let hasFailedMajority):
             Wording(
                 "has lost its majority and accepts no writes: "
                     + (running.isEmpty ? "none of its " : "only \(running.count) of ")
                     + "\(counted(running.count + away.count, "voter")) are running; missing: \(context.symptom.nodes.spaced)",
-                waysBack(of: away) + [recovery(among: running)], detail: troubles)
+                waysBack(of: away) + [
+                    hasFailedMajority ? recovery(among: running) : guideOnRecovery
+                ], detail: troubles)
         case .noElection(let running, let voters):
             Wording(
                 "has lost its majority and accepts no writes: \(running.count < voters ? "at least " : "")\(running.count) of \(counted(voters, "voter")) "
                     + "are running (\(running.spaced)), but they have no leader"
                     + (voters > 1 ? ", as in a network partition" : ""),
-                [.guess("check the connections between them"), recovery(among: running)])
+                [.guess("check the connections between them"), guideOnRecovery])
         case .mayHaveLostWrites(let recovered):
             Wording(
                 "may have lost writes: \(recovered.spaced) came back without entries that were acknowledged, and "
@@ -187,6 +189,15 @@ struct GroupWords {
                 "look for a slow disk, a slow network or a high load on \(lagging.spaced); a server catches up by itself once that ends"
             )
         ]
+    }
+
+    /// Voters that Muster does not hear may still accept writes, so it names no command that overrides them.
+    private var guideOnRecovery: Remedy {
+        let page =
+            group.text == "etcd" ? "etcd-recovery.md" : "operations-reference.md#a-lost-majority"
+        return Remedy(
+            stringLiteral: "if a majority is gone for good, follow the guide docs/guides/\(page)"
+        ).asLastResort
     }
 
     /// Of several running voters, Muster names none: without a leader it cannot tell which has the newest data.

@@ -37,7 +37,7 @@ package struct NodeFindings {
     func serverFailure(on node: NodeID) -> Symptom? {
         all.lazy.flatMap(\.symptoms).first { symptom in
             guard symptom.nodes.contains(node) else { return false }
-            if case .group(_, .tooFewRunning(_, let away)) = symptom.condition {
+            if case .group(_, .tooFewRunning(_, let away, _)) = symptom.condition {
                 return away.contains(.stopped(node))
             }
             return [.serverDown, .serverSilent].contains(symptom.reportedProblem?.code)
@@ -63,11 +63,11 @@ package struct NodeFindings {
         return state.allNodes.contains { node in
             guard let known = state.nodes[node] else { return true }
             if state.tombstones[known.identity.store]?.reason == .external { return true }
-            guard known.liveness == .up else { return state.isMember(node) }
+            guard known.agent.isHeard else { return state.isMember(node) }
             let isDoubted =
                 known.conflict != nil || state.needsRequestToRejoin(node) || !known.strays.isEmpty
                 || !known.overruledIn.isEmpty || state.refusalIfWrongData(of: node) != nil
-            let lacksData = known.missesLastCopies || state.mustRejoinAsNewMember(known)
+            let lacksData = known.missesLastCopies || state.disk(of: known).needsRejoin
             let isWorkedOn = known.hold != nil || known.leaving || known.drained != nil
             return isDoubted || lacksData || isWorkedOn || !known.problems.isEmpty
         }

@@ -180,7 +180,7 @@ extension Wording {
         var steps: [Remedy] = []
         if refusal.code == .floor, let node = refusal.nodes.first {
             // A node that asks to be removed may still run.
-            if state.nodes[node]?.liveness != .up {
+            if state.nodes[node]?.agent.isHeard != true {
                 steps.append(.guess("start \(node) again if its disk is intact"))
             }
             if !advice.contains(where: \.isReplacement) {

@@ -35,7 +35,7 @@ extension Messages {
         -> String?
     {
         guard refusal.code == .storeChanged, let node = refusal.nodes.first,
-            let known = state.nodes[node], !known.blank
+            let known = state.nodes[node], !known.content.wasEmptyAtStart
         else { return nil }
         let disk = DiskClearance(of: node, in: state, evidence)
         guard disk.allowsEmptying else { return disk.sentence(of: node) }
@@ -53,11 +53,12 @@ extension Messages {
     /// What happens to the data that a removed node still has, if the request adds it again.
     package static func oldData(_ action: Request.Action, _ state: ClusterState) -> String? {
         if state.hasMemberList, state.policy?.sync == .copy, case .add(let node, _, _, _) = action,
-            let known = state.nodes[node], !known.blank, !known.listing.isSynced
+            let known = state.nodes[node], !known.content.wasEmptyAtStart, !known.listing.isSynced
         {
             return "\(node.text) has data of its own; a copy from a member overwrites it"
         }
-        guard case .add(let node, _, _, _) = action, let known = state.nodes[node], !known.blank,
+        guard case .add(let node, _, _, _) = action, let known = state.nodes[node],
+            !known.content.wasEmptyAtStart,
             let removal = state.tombstones[known.identity.store]
         else { return nil }
         let end =

@@ -16,11 +16,11 @@ extension Messages {
         let why =
             if known.drained != nil {
                 "is drained"
-            } else if known.liveness != .up {
+            } else if !known.agent.isHeard {
                 "is \(known.liveness.rawValue)"
             } else if known.role != .voter {
                 "has the role \(known.role.rawValue)"
-            } else if known.regressed != nil {
+            } else if state.disk(of: known).missingEntries != nil {
                 "has lost entries"
             } else if !host.mayKeepReplicas {
                 "is leaving"

@@ -215,7 +215,7 @@ struct StoryScope {
     private func isMissing(_ node: NodeID?, from group: GroupID) -> Bool {
         guard let node else { return false }
         let members = present.groups[group]?.configuration?.members ?? []
-        return present.nodes[node]?.liveness == .down || !members.contains { $0.node == node }
+        return present.nodes[node]?.agent == .down || !members.contains { $0.node == node }
     }
 }
 

@@ -44,7 +44,7 @@ package struct GroupView: ResultObject {
             return known
         }
         let withoutAgent = participating.filter {
-            state.nodes[$0]?.liveness != .up && !state.isHeld($0, at: state.at)
+            state.nodes[$0]?.agent.isHeard != true && !state.isHeld($0, at: state.at)
         }
         health.healthy = Set(health.healthy + withoutAgent).sorted()
         return health

@@ -61,7 +61,7 @@ package struct NodeView: ResultObject {
 
     private var statusLabel: String {
         if isOnlyAgentSilent { return "agent silent" }
-        let isStopping = node.stopAnnounced && node.liveness != .down
+        let isStopping = node.stopAnnounced && node.agent != .down
         return isStopping ? "stopping" : record.liveness.rawValue
     }
 
@@ -80,7 +80,9 @@ package struct NodeView: ResultObject {
     private var condition: (label: String, since: Timestamp?) {
         if statusLabel == "up" {
             if node.listing.isMember && !node.listing.isSynced { return ("no data", nil) }
-            if let loss = findings.first(where: { $0.cause.code == .diskLost }), node.blank {
+            if let loss = findings.first(where: { $0.cause.code == .diskLost }),
+                node.content.wasEmptyAtStart
+            {
                 return ("no data", loss.cause.since)
             }
             if let serverFailure { return ("server down", serverFailure.since) }
@@ -251,7 +253,7 @@ package struct NodeGroupView: ResultObject {
     package init(_ entry: MemberRecord.GroupEntry, of node: NodeID, _ heard: HeardGroups?) {
         self.entry = entry
         guard let heard, let seen = heard.snapshot.evidence?.groups[entry.group] else { return }
-        if heard.snapshot.state.nodes[node]?.liveness != .down {
+        if heard.snapshot.state.nodes[node]?.agent != .down {
             server = seen.members[node]?.own?.state
         }
         member = seen.view?.view.members.first { $0.member.node == node }

@@ -36,7 +36,7 @@ extension PlacementSurvey {
         }
         if known.move != nil { return nil }
         let (voters, wanted) = (known.voters, state.replicas(of: known))
-        let lost = voters.filter { !placement.mayKeepReplicas($0) || hasLostDisk($0, in: known) }
+        let lost = placement.votersToReplace(in: known)
         let kept = voters.count - lost.count
         if kept == wanted && lost.isEmpty { return crowding(known, balance) }
         let rest = lost.map { node in
@@ -50,11 +50,6 @@ extension PlacementSurvey {
         }
 
         return (.short, "it lacks \(counted(wanted - kept, "replica"))\(rest); \(why)")
-    }
-
-    private func hasLostDisk(_ node: NodeID, in group: GroupState) -> Bool {
-        guard let store = placement.hosts[node]?.store else { return false }
-        return group.member(node)?.isOn(store) == false
     }
 
     /// The problem of a group with the wanted number of replicas. One zone for all nodes is a note.
@@ -114,14 +109,14 @@ extension PlacementSurvey {
         let silent = placement.hosts.filter { !$0.value.isUp && $0.value.mayKeepReplicas }.map(
             \.key
         )
-        .filter { state.nodes[$0]?.liveness == .down }
+        .filter { state.nodes[$0]?.agent == .down }
         if !silent.isEmpty {
             notes.append(
                 "silent nodes keep their replicas until their removal begins: "
                     + "\(Messages.brief(silent.map(\.text))); "
                     + "`\(CommandText("removals", of: named))` shows when")
         }
-        let listed = state.nodes.values.filter { $0.liveness == .up }.flatMap(\.groups)
+        let listed = state.nodes.values.filter { $0.agent.isHeard }.flatMap(\.groups)
         let unknown = Set(listed.map(\.group).filter { state.groups[$0] == nil })
         if !unknown.isEmpty {
             notes.append(

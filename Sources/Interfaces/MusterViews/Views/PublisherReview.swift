@@ -55,7 +55,7 @@ struct PublisherReview {
         }
         // Without evidence, the time at which it went down tells whether anything followed its nodeUp.
         let wasAloneWithNodeUp =
-            known.liveness == .down
+            known.agent == .down
             && known.livenessSince - known.started < state.lease * Policy.downLeases + .seconds(1)
         let hasNeverBeaten =
             heard.map { $0.heard.position.partition.topic != .heartbeats } ?? wasAloneWithNodeUp
@@ -138,8 +138,9 @@ struct PublisherReview {
 
     /// An agent that cannot observe its server says so itself.
     private func missingReport(about group: GroupID, _ known: NodeState) -> [PublisherMistake] {
-        guard !known.isAgentAway, known.problems.isEmpty,
-            now - known.started > state.lease, known.listed(group) != nil || !known.blank,
+        guard known.agent == .works, known.problems.isEmpty,
+            now - known.started > state.lease,
+            known.listed(group) != nil || !known.content.wasEmptyAtStart,
             let heard = evidence.nodes[node], heard.identity == known.identity,
             !heard.answersQuestions
         else { return [] }
@@ -173,7 +174,7 @@ struct PublisherReview {
                 ))
         }
         let added = view.members.map(\.member).filter {
-            $0.store == nil && state.nodes[$0.node]?.blank == true
+            $0.store == nil && state.nodes[$0.node]?.content.wasEmptyAtStart == true
         }
         if !added.isEmpty {
             found.append(
@@ -203,7 +204,7 @@ struct PublisherReview {
                 ?? min(outstanding.issued + state.lease * 3, outstanding.command.notAfter)
             // A copy takes long, and tells of its progress in heartbeats.
             if case .syncGroup = outstanding.command.action, !isAnswered { return false }
-            return isOwn && known.liveness == .up
+            return isOwn && known.agent.isHeard
                 && now > since + (isAnswered ? state.lease : .zero)
         }
         return late.prefix(Self.groupsMax).map { outstanding in

@@ -24,6 +24,17 @@ package struct RemovalView: ResultObject {
         case running
         case stalled
 
+        fileprivate init(_ phase: RemovalPhase) {
+            switch phase {
+            case .suspended: self = .frozen
+            case .blocked(let refusal): self = refusal.code == .stillInContact ? .agentLost : .held
+            case .proposed: self = .proposed
+            case .observed: self = .observed
+            case .waiting: self = .waiting
+            case .due: self = .due
+            }
+        }
+
         package var stage: Stage {
             switch self {
             case .announced, .waiting, .due: .scheduled
@@ -85,8 +96,16 @@ extension RemovalView {
             return
         }
         guard let known = state.nodes[node] else { return nil }
-        if let removal = known.removal {
-            self.init(state, node, removal, now)
+        if let removal = known.removal, let phase = RemovalPhase(of: node, in: state, at: now) {
+            self.init(
+                cluster: state.id, node: node, cause: .silence, phase: Phase(phase),
+                store: removal.store, since: removal.since, due: removal.due,
+                left: max(removal.due - now, .zero))
+            switch phase {
+            case .suspended(let refusal), .blocked(let refusal): blocked = refusal
+            case .proposed(let id): proposal = id
+            case .observed, .waiting, .due: break
+            }
             unreached = Self.unreached(node, snapshot)
         } else if known.leaving, state.isMember(node), state.nodeWithChange(blocking: node) == nil {
             self.init(
@@ -104,32 +123,6 @@ extension RemovalView {
         } else {
             return nil
         }
-    }
-
-    private init(
-        _ state: ClusterState, _ node: NodeID, _ removal: PendingRemoval, _ now: Timestamp
-    ) {
-        let proposal = state.proposals.first {
-            $0.node == node && ($0.rule == .removal || $0.rule == .replacement)
-        }
-        // A reason that blocks all removals is more important than one that blocks only this one.
-        let blocked = state.refusalIfRemovalsAreSuspended ?? removal.blocked ?? proposal?.withheld
-        let phase: Phase =
-            if state.refusalIfRemovalsAreSuspended != nil {
-                .frozen
-            } else if let blocked {
-                blocked.code == .stillInContact ? .agentLost : .held
-            } else if proposal != nil {
-                .proposed
-            } else if state.policy.map({ !$0.removesSilentNodes }) ?? false {
-                .observed
-            } else {
-                removal.due > now ? .waiting : .due
-            }
-        self.init(
-            cluster: state.id, node: node, cause: .silence, phase: phase, store: removal.store,
-            since: removal.since, due: removal.due, left: max(removal.due - now, .zero),
-            blocked: blocked, proposal: proposal.flatMap { $0.withheld == nil ? $0.id : nil })
     }
 
     /// The shortest time for which a leader of the node's groups has had no contact with it; nil if

@@ -197,7 +197,7 @@ extension Messages {
         var parts: [String] = []
         if let heard = evidence.nodes[node]?.heard.appended {
             if moment - heard > lease { parts.append("silent to us for \(length(moment - heard))") }
-        } else if let known = state.nodes[node], known.liveness != .up {
+        } else if let known = state.nodes[node], !known.agent.isHeard {
             parts.append("\(known.liveness.rawValue) since \(self.moment(known.livenessSince))")
         }
         for (group, seen) in evidence.groups {

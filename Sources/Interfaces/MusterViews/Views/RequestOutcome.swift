@@ -96,7 +96,8 @@ package struct RequestOutcome: ResultObject {
             case .cluster(.identified(let identity)):
                 leftBehind = (before?.membersExcluded(byAdopting: identity) ?? []).filter { node in
                     // An empty disk has no data to which the cluster could return.
-                    before?.nodes[node].map { !$0.blank || $0.engine != nil } ?? false
+                    before?.nodes[node].map { !$0.content.wasEmptyAtStart || $0.engine != nil }
+                        ?? false
                 }
             case .request(.accepted(request.id, let node)):
                 word = .accepted
@@ -140,7 +141,9 @@ package struct RequestOutcome: ResultObject {
                 case .noLeader where state.hasNoServer || state.hasNoRaftGroup:
                     Messages.firstServer(of: state)
                 case .unknownNode: Messages.nearNode(refusal, state)
-                case .otherData where request.action.node.flatMap { state.nodes[$0]?.blank } == true:
+                case .otherData
+                where request.action.node.flatMap { state.nodes[$0]?.content.wasEmptyAtStart }
+                    == true:
                     "the node has not said that it has data; if it has, first publish node-up with --has-data"
                 case .alreadyMember
                 where request.action.node.map { .replace(node: $0, with: $0) } == request.action:
@@ -149,7 +152,7 @@ package struct RequestOutcome: ResultObject {
                 }
         }
         if word == .completed, case .add(let node, _, _, _) = request.action,
-            state.allocation.movesReplicasIndividually, state.groups(of: node).isEmpty
+            state.isPlaced, state.groups(of: node).isEmpty
         {
             let placement = CommandText("placement", of: namesCluster ? cluster : nil)
             background =

@@ -38,7 +38,7 @@ struct WhyRemoved {
 
     /// The end of the sentence; empty if no agent runs under the node's name.
     private var runningAgent: String {
-        guard let known = state.nodes[node], known.liveness == .up else { return "" }
+        guard let known = state.nodes[node], known.agent.isHeard else { return "" }
         return state.tombstones[known.identity.store] == nil
             ? "; an agent with that name now runs on another disk, and is not a member"
             : "; its agent still runs"

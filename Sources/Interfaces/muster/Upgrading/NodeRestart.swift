@@ -155,7 +155,7 @@ final class NodeRestart {
             let state = try await journal.state()
             let permit = try standing(id, state)
             let known = state.nodes[node]
-            let isAway = known?.liveness != .up || known?.stopAnnounced == true
+            let isAway = known?.agent != .works
             // A server that was down at the grant has no stop, and only has to start.
             if permit.lastStop != nil || isAway || wasDown || limits.needsBoot { return }
             if .now >= end {

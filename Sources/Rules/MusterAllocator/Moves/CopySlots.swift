@@ -60,7 +60,7 @@ struct CopySlots {
             case .lost:
                 let stillWorks = move.oldNode.flatMap(state.member).flatMap { old in
                     cluster.nodes.look(old.node) {
-                        $0.liveness == .up && old.isOn($0.identity.store) && $0.regressed == nil
+                        $0.agent.isHeard && $0.hasData(of: old)
                     }
                 }
                 self = stillWorks == true ? .drain : .repair
@@ -180,7 +180,7 @@ extension ClusterState {
     /// How many more of these voters can fail before the majority is lost, by their recorded
     /// liveness. Negative if it is lost already.
     func toleratedFailures(among voters: [NodeID]) -> Int {
-        let up = voters.count { node in nodes.look(node) { $0.liveness == .up } ?? false }
+        let up = voters.count { node in nodes.look(node) { $0.agent.isHeard } ?? false }
         return up - Proof.quorum(of: voters.count)
     }
 }

@@ -153,7 +153,7 @@ struct MovePlanning: ComponentWithAllocator {
         // or when its outage began. The wait becomes overdue some time after the latest of these.
         let waitStartTimes = others.compactMap { node, host -> Timestamp? in
             guard let nodeState = nodes[node] else { return nil }
-            if nodeState.liveness == .up && nodeState.stopAnnounced
+            if nodeState.agent.isHeard && nodeState.stopAnnounced
                 || !host.hasDiskSpace(for: state.bytes)
             {
                 return now

@@ -121,7 +121,7 @@ package struct PlacementRequests: ComponentWithAllocator {
 
     private func refusalForUnfitTarget(_ node: NodeID) -> Refusal {
         let isLeaving =
-            nodes[node]?.liveness == .up && placement.hosts[node]?.mayKeepReplicas == false
+            nodes[node]?.agent.isHeard == true && placement.hosts[node]?.mayKeepReplicas == false
         let drained = Refusal.unsupported(node, "\(node) gets no replicas; release it first")
         return automation.refusalIfHeld(node) ?? automation.refusalIfFlapping(node)
             ?? (isLeaving ? drained : Refusal.nodeDown(node))

@@ -40,7 +40,7 @@ struct Rebalancing: ComponentWithAllocator {
     var waitBeforeRebalancing: Wait? {
         var away: [(node: NodeID, since: Timestamp)] = []
         nodes.eachValue { nodeState in
-            if nodeState.isAdmitted && nodeState.liveness != .up || nodeState.removal != nil {
+            if nodeState.isAdmitted && !nodeState.agent.isHeard || nodeState.removal != nil {
                 away.append((nodeState.identity.node, nodeState.livenessSince))
             }
         }

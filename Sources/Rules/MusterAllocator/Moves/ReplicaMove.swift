@@ -153,12 +153,12 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
         let began = change.began
         let hasTargetFailed = move.newNode.flatMap {
             nodes.look($0) {
-                $0.liveness == .down || $0.failedCopies.map { $0.last >= began } == true
+                $0.agent == .down || $0.failedCopies.map { $0.last >= began } == true
             }
         }
         let voters = groups.look(group) { $0.voters } ?? []
         return hasTargetFailed == true
-            || voters.contains { $0 != move.oldNode && nodes.look($0, { $0.liveness }) == .down }
+            || voters.contains { $0 != move.oldNode && nodes.look($0, { $0.agent }) == .down }
     }
 
     // MARK: Reasons to end
@@ -218,7 +218,7 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
         // Give up on a target that is down, because the move would occupy a copy slot without
         // making progress.
         let isGone =
-            nodeState.liveness == .down && !isHeld && !nodeState.stopAnnounced
+            nodeState.agent == .down && !isHeld && !nodeState.stopAnnounced
             && cluster.refusalIfRemovalsAreSuspended == nil
         return isGone ? .nodeDown(in: group, new) : nil
     }

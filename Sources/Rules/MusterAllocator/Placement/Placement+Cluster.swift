@@ -54,9 +54,10 @@ extension Placement.Host {
         // A node on a removed disk still counts as up, because it votes for as long as it is a
         // member.
         let isUp =
-            nodeState.liveness != .down && nodeState.conflict == nil && nodeState.regressed == nil
+            nodeState.agent != .down && nodeState.conflict == nil
+            && cluster.disk(of: nodeState).missingEntries == nil
         let isEligible =
-            !nodeState.isAgentAway && !nodeState.reportsTrouble
+            nodeState.agent == .works && !nodeState.reportsTrouble
             && !nodeState.missesLastCopies && cluster.refusalIfForeignData(nodeState) == nil
             && !nodeState.isHeld(at: moment) && !nodeState.flaps.isFlapping(at: moment)
         self.init(

@@ -142,6 +142,12 @@ package struct Placement: Sendable {
         hosts.look(member.node) { $0.keepsReplica(member) } ?? true
     }
 
+    /// The voters that repairs take out of the group.
+    package func votersToReplace(in group: GroupState) -> [NodeID] {
+        let members = group.configuration?.members ?? []
+        return members.filter { $0.role == .voter && !shouldStayInGroup($0) }.map(\.node)
+    }
+
     /// Whether the member's disk was lost, and its node is fit to get the replica back on a new
     /// disk.
     func canRestoreReplicaOnNewDisk(_ member: Member) -> Bool {

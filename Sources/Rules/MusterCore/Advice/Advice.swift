@@ -58,7 +58,7 @@ extension ClusterState {
 
     /// The request that makes a node rejoin as a new member, with its disk cleared if necessary.
     func adviceToReplaceDisk(of node: NodeID) -> Advice {
-        let isEmpty = nodes[node].map { $0.blank && mustRejoinAsNewMember($0) } ?? false
+        let isEmpty = if case .lost = disk(of: node) { true } else { false }
         let purpose =
             isEmpty
             ? "replace the lost disk of \(node.text)"

@@ -68,7 +68,7 @@ struct Adviser: ComponentWithAllocator {
             // The voters' new disks may hold a restored backup, so suggest adopting that data.
             let foreign = nodes.values.lazy.compactMap(cluster.refusalIfForeignData).first
             suggestions += foreign.map { candidateAdvice(for: $0, nil) } ?? []
-        case .floor where cluster.allocation.derivesTargetSizeFromMembers:
+        case .floor where !cluster.isPlaced:
             // The minimum size depends on the group's target size, so lowering the target size may
             // help.
             suggestions.append(
@@ -132,7 +132,7 @@ struct Adviser: ComponentWithAllocator {
                 Advice(
                     .add(node: node, role: role, groups: .all, wipe: nil), to: "add \(name)")
             ]
-        case .evidenceMissing where nodes[node]?.liveness == .down:
+        case .evidenceMissing where nodes[node]?.agent == .down:
             return [
                 Advice(
                     .replace(node: node, with: nil), to: "replace \(name), if its server is gone"),
@@ -143,7 +143,7 @@ struct Adviser: ComponentWithAllocator {
             return [Advice(.release(node: node), to: "end the hold of \(name)")]
         case .floor:
             // Prefer nodes that are already learners as the successor.
-            let others = nodes.filter { $0.key != node && $0.value.liveness == .up }
+            let others = nodes.filter { $0.key != node && $0.value.agent.isHeard }
                 .sorted {
                     ($0.value.role != .replica ? 1 : 0) < ($1.value.role != .replica ? 1 : 0)
                 }
@@ -153,7 +153,7 @@ struct Adviser: ComponentWithAllocator {
             return replacements.first(where: wouldBeAccepted).map { [$0] } ?? []
         case .storeChanged where Refusal.storeChanged.isReason(of: refusal):
             return [adviceOnLostDisk(of: node)]
-                + (nodes[node]?.blank == false
+                + (nodes[node]?.content.wasEmptyAtStart == false
                     ? adviceToAddVoter(in: DiskDependents(cluster).groupsRelying(on: node)) : [])
         default: return []
         }

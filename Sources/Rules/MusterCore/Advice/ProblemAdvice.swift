@@ -54,8 +54,8 @@ extension ClusterState {
     /// disk and takes part in no change; otherwise nil. Muster cannot tell whether such a member
     /// has lost its data.
     package func groupWithUnknownMemberDisk(of node: NodeID) -> GroupID? {
-        guard let nodeState = nodes[node], nodeState.blank, nodeState.groups.isEmpty,
-            nodeState.liveness == .up,
+        guard let nodeState = nodes[node], nodeState.content == .nothing,
+            nodeState.agent.isHeard,
             nodeWithChange(blocking: node) == nil,
             !seats.all.contains(where: { $0.node == node && $0.step.added })
         else { return nil }
@@ -65,10 +65,8 @@ extension ClusterState {
     /// Whether a member has started with an empty disk, and the policy leaves its replacement to an
     /// operator.
     package func awaitsReplacementByRequest(_ node: NodeID) -> Bool {
-        guard let nodeState = nodes[node], nodeState.liveness == .up, nodeState.blank,
-            allocation.replacesLostDisksInPlace,
-            policy?.replacement == .observe, nodeWithChange(blocking: node) == nil
+        guard let nodeState = nodes[node], nodeState.agent.isHeard, case .lost = disk(of: nodeState)
         else { return false }
-        return mustRejoinAsNewMember(nodeState)
+        return !isPlaced && policy?.replacement == .observe && nodeWithChange(blocking: node) == nil
     }
 }

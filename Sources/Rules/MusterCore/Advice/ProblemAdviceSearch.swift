@@ -19,8 +19,6 @@ struct ProblemAdviceSearch {
         adviser = Adviser(cluster, evidence, at: moment)
     }
 
-    private var usesReplicaMoves: Bool { cluster.allocation.movesReplicasIndividually }
-
     func allAdvice(given verdicts: ClusterVerdicts) -> [ProblemAdvice] {
         var suggestions: [ProblemAdvice] = []
         func suggest(_ subject: ProblemAdvice.Subject, _ refusal: Refusal?, _ advice: [Advice]) {
@@ -56,7 +54,8 @@ struct ProblemAdviceSearch {
             if AdoptRequests(adviser.situation).mayAcceptShorterLog(of: node) {
                 let accept = Advice(.adopt(node: node), to: "let \(node.text) count again")
                 suggest(
-                    .shortLog(node), nodeState.regressed, [accept].filter(adviser.wouldBeAccepted))
+                    .shortLog(node), cluster.disk(of: nodeState).missingEntries,
+                    [accept].filter(adviser.wouldBeAccepted))
             }
             suggest(.disk(node), nil, adviceOnDisk(of: nodeState))
         }
@@ -100,11 +99,13 @@ struct ProblemAdviceSearch {
             isVoterWithoutData(nodeState, at: adviser.now)
                 || cluster.awaitsReplacementByRequest(node)
         else { return [] }
-        let remedy =
-            usesReplicaMoves
-            ? Advice(.drain(node: node), to: "move its replicas to other nodes")
-            : cluster.adviceToReplaceDisk(of: node)
-        return [remedy].filter(adviser.wouldBeAccepted)
+        if !cluster.isPlaced {
+            return requestOrRemedies(for: cluster.adviceToReplaceDisk(of: node))
+        }
+        let drain = Advice(.drain(node: node), to: "move its replicas to other nodes")
+        return adviser.wouldBeAccepted(drain)
+            ? [drain]
+            : requestOrRemedies(for: Advice(.remove(node: node), to: "remove \(node.text)"))
     }
 
     /// Whether a voter has restarted on the same disk but without its data, and is not catching up.
@@ -115,29 +116,29 @@ struct ProblemAdviceSearch {
         let node = nodeState.identity.node
         // Require a restart on this disk. A node that has joined during its first run has data by
         // now, but its announcement still describes an empty disk.
-        let hasRestartedOnThisDisk = nodeState.returned != nil && nodeState.identity.start.value > 1
+        let hasRestartedOnThisDisk = nodeState.identity.start.value > 1
         // After a restart it may have joined too. Its agent has then sent a new list of groups, but
         // does not repeat that list when entries are applied.
         let hasJoinedSinceStart = nodeState.groupsVersion > 1 && !nodeState.groups.isEmpty
         // A server that answers again needs a moment to open its replicas.
         let isServerStarting =
             nodeState.onsets?.recovery.map { moment - $0 <= cluster.lease } ?? false
-        guard nodeState.liveness == .up, cluster.nodeWithChange(blocking: node) == nil,
+        guard nodeState.agent.isHeard, cluster.nodeWithChange(blocking: node) == nil,
             hasRestartedOnThisDisk,
             moment - nodeState.started > cluster.lease, !isServerStarting,
-            usesReplicaMoves
+            cluster.isPlaced
                 ? nodeState.problems.isEmpty && nodeState.drained == nil
-                : nodeState.blank && !hasJoinedSinceStart
+                : nodeState.content.wasEmptyAtStart && !hasJoinedSinceStart
         else { return false }
         func hasData(of group: GroupID) -> Bool {
             let selfReport = evidence.groups[group]?.members[node]?.own
             return nodeState.listed(group)?.applied != nil
-                || usesReplicaMoves && selfReport?.identity == nodeState.identity
+                || cluster.isPlaced && selfReport?.identity == nodeState.identity
                     && selfReport?.state != .stopped
         }
         // With replica placement, check each group, because a disk that was rolled back may have
         // some replicas and lack others.
-        guard usesReplicaMoves || !nodeState.groups.map(\.group).contains(where: hasData) else {
+        guard cluster.isPlaced || !nodeState.groups.map(\.group).contains(where: hasData) else {
             return false
         }
         return cluster.groups(of: node).contains { group in
@@ -179,9 +180,8 @@ struct ProblemAdviceSearch {
     }
 
     private func hasBrokenServer(_ node: NodeID) -> Bool {
-        cluster.nodes[node]?.problems.contains { problem in
-            problem.code == .serverDown || usesReplicaMoves && problem.code == .serverSilent
-        } ?? false
+        guard let failure = cluster.nodes[node]?.serverFailure else { return false }
+        return failure.isStopped || cluster.isPlaced && failure.hangs
     }
 
     /// Suggests draining or removing a member whose server cannot be repaired; nil if a change or a
@@ -190,7 +190,7 @@ struct ProblemAdviceSearch {
         guard cluster.isMember(node), cluster.nodeWithChange(blocking: node) == nil,
             cluster.nodes[node]?.drained == nil
         else { return nil }
-        return usesReplicaMoves
+        return cluster.isPlaced
             ? Advice(.drain(node: node), to: "keep its replicas on other nodes")
             : Advice(.remove(node: node), to: "remove \(node.text)")
     }

@@ -65,7 +65,7 @@ struct StuckWorkAdviser: ComponentWithAllocator {
             case .change(let node) where refusal?.override == .protected && hasFailedDisk(node):
                 [adviceToClearDiskDespiteCopies(of: node)]
             // A member that has lost its disk and cannot be replaced may still be removed.
-            case .change(let node) where nodes[node].map(cluster.mustRejoinAsNewMember) == true:
+            case .change(let node) where cluster.disk(of: node)?.needsRejoin == true:
                 [Advice(.remove(node: node), to: "remove \(node.text)")].map(
                     adviser.addingOverrideIfNeeded)
             case .move(let group): adviceToCancelOrOverride(changeOf: .move(group), refusal)
@@ -85,8 +85,8 @@ struct StuckWorkAdviser: ComponentWithAllocator {
     /// Whether the node cannot stay a member with its present disk: it has lost entries, or it was removed
     /// and its server has rejoined by itself.
     private func hasFailedDisk(_ node: NodeID) -> Bool {
-        nodes[node].map { cluster.hasLostEntries($0) || cluster.hasRejoinedWithRemovedDisk($0) }
-            ?? false
+        if case .lostEntries = cluster.disk(of: node) { return true }
+        return nodes[node].map(cluster.hasRejoinedWithRemovedDisk) ?? false
     }
 
     /// Protected groups need the copies on that disk, so the request has to accept their harm.
@@ -98,7 +98,7 @@ struct StuckWorkAdviser: ComponentWithAllocator {
     private func adviceToFreeLearnerSlot(_ refusal: Refusal?) -> [Advice] {
         guard let refusal, refusal.code == .learnerSlot else { return [] }
         return refusal.nodes.filter { cluster.nodeWithChange(blocking: $0) == nil }.map { node in
-            cluster.allocation.allowsRoleChanges
+            strategy.refusalToChangeRole(of: node) == nil
                 && groups.keys.contains { cluster.isVoter(node, in: $0) }
                 ? Advice(.promote(node: node), to: "make \(node.text) a voter")
                 : Advice(.remove(node: node), to: "remove \(node.text)")
@@ -155,7 +155,7 @@ struct StuckWorkAdviser: ComponentWithAllocator {
     /// Suggests cancelling the removal or the drain of a running node, so that its replicas need
     /// not move.
     private func adviceToKeepReplicas(_ node: NodeID) -> [Advice] {
-        guard let nodeState = nodes[node], nodeState.liveness == .up, !nodeState.leaving else {
+        guard let nodeState = nodes[node], nodeState.agent.isHeard, !nodeState.leaving else {
             return []
         }
         if changes[node]?.kind.isRemoval == true {

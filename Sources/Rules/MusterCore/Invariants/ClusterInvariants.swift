@@ -98,7 +98,7 @@ struct ClusterInvariants {
         violations.expect(
             list.index == ListIndex(cluster.nodes), "the index differs from the nodes")
         for (target, source) in list.index.copies {
-            let isFit = cluster.nodes[source].map { $0.listing.isSynced && $0.liveness != .down }
+            let isFit = cluster.nodes[source].map { $0.listing.isSynced && $0.agent != .down }
             violations.expect(isFit == true, "\(target) copies from \(source), which is no source")
         }
     }
@@ -159,7 +159,7 @@ struct ClusterInvariants {
         violations.expect(
             removal.since <= removal.due, "the deadline of \(node) ends before it begins")
         violations.expect(
-            state.liveness == .down, "\(node) is \(state.liveness) and is to be removed")
+            state.agent == .down, "\(node) is \(state.liveness) and is to be removed")
         if let kind = cluster.changes[node]?.kind {
             violations.expect(kind.givesWayToRemoval, "\(node) has a deadline beside its \(kind)")
         }

@@ -1,7 +1,7 @@
 package import MusterAllocator
 package import MusterModel
 internal import MusterReports
-internal import MusterSafety
+package import MusterSafety
 package import MusterState
 internal import MusterVerdicts
 
@@ -16,16 +16,19 @@ package struct ClusterInspection {
             let group = ObservedGroup(situation, id)
             let availability = GroupAvailability(group)
             let unusable = group.refusalIfQuorumIsLost ?? group.refusalIfViewIsUnusable
-            return GroupHealth(
+            let assessment = GroupAssessment(group)
+            var health = GroupHealth(
                 voters: group.voters, healthy: group.healthyVoters,
                 majoritySize: Proof.quorum(of: group.voters.count),
                 lastReportTime: group.latestLeaderReport?.heard.appended,
                 refusalIfReportIsUnusable: unusable,
-                condition: GroupAssessment(group).condition,
+                condition: assessment.condition,
                 participatingVoters: availability.workingVoters,
                 runningVoters: availability.votersSeenRunning,
                 recoveredVoters: unusable?.code == .quorumLost
                     ? group.voters.filter(AdoptRequests(situation).mayAcceptShorterLog) : [])
+            health.hasFailedMajority = health.condition == .lost && assessment.hasFailedMajority
+            return health
         }
     }
 
@@ -41,17 +44,21 @@ package struct ClusterInspection {
         }
     }
 
-    /// A leader that is in contact with the node's server; nil if no leader reports that.
-    package func leader(reaching node: NodeID) -> NodeID? {
-        ServerLiveness(situation).refusalIfLeaderReaches(node)?.nodes.last
+    /// What is known about the node's agent, server and disk.
+    package func assessment(of nodeState: NodeState) -> NodeAssessment {
+        NodeAssessment(nodeState, in: situation)
     }
 
-    /// Whether another voter's server has recently reported that it follows this node.
-    package func isFollowed(_ node: NodeID) -> Bool {
-        situation.cluster.groups(of: node).contains { id in
-            situation.cluster.groups[id]?.leader == node
-                && FollowerReports(situation, id).isFollowedByAnotherVoter(node)
-        }
+    /// Who has contact with the server of a member, whatever its own agent says. It may have no agent.
+    package func witness(for node: NodeID) -> ServerCondition.Witness? {
+        ServerLiveness(situation).witness(for: node)
+    }
+
+    /// What the group's engine has against a new learner, beside these learners and without these voters.
+    package func refusalToAddLearner(
+        _ node: NodeID, to id: GroupID, beside learners: [NodeID], without voters: [NodeID]
+    ) -> Refusal? {
+        LearnerConditions(situation, id).refusalToAdd(node, beside: learners, without: voters)
     }
 
     /// Whether the member's server runs, but has no contact with the leader of the group.

@@ -48,14 +48,6 @@ extension ClusterState {
     }
 }
 
-extension Policy {
-    /// Whether automation removes or replaces silent nodes. Otherwise it only reports or proposes
-    /// this.
-    package var removesSilentNodes: Bool {
-        removal == .act || replacement == .act && membership == .raft
-    }
-}
-
 extension NodeState {
     /// The end of the removal delay if a suspect node stays silent; nil for other nodes.
     fileprivate func projectedRemovalTime(_ policy: Policy, _ restored: Timestamp?) -> Timestamp? {

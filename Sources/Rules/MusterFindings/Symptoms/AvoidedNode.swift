@@ -17,7 +17,7 @@ package struct AvoidedNode: Sendable {
 
     /// The avoided nodes of a cluster, in the order of their names.
     package static func all(_ state: ClusterState, _ placement: Placement) -> [AvoidedNode] {
-        guard state.allocation.movesReplicasIndividually else { return [] }
+        guard state.isPlaced else { return [] }
         return placement.hosts.filter(\.value.mayKeepReplicas).flatMap { node, host in
             [
                 AvoidedNode(node, .replicas, state.nodes[node]?.failedCopies, host.trust),

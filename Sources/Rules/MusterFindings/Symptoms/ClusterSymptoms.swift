@@ -70,7 +70,7 @@ struct ClusterSymptoms {
     /// have no symptoms of their own, for example because none of them is a member yet.
     var symptomIfNoNodeIsUp: Symptom? {
         let nodes = state.nodes.keys.filter { state.membership(of: $0) != .removed }
-        guard !nodes.isEmpty, nodes.allSatisfy({ state.nodes[$0]?.liveness != .up }) else {
+        guard !nodes.isEmpty, nodes.allSatisfy({ state.nodes[$0]?.agent.isHeard != true }) else {
             return nil
         }
         return Symptom(.nodesSilent, .cluster(.noNodeIsUp), nodes: nodes)
@@ -79,7 +79,7 @@ struct ClusterSymptoms {
     /// The nodes that placement avoids, and the nearly full disks. An avoided node is only a
     /// notice: if a group needs it, `WorkSymptoms` reports the stuck work.
     private var symptomsOfPlacement: [Symptom] {
-        guard state.allocation.movesReplicasIndividually else { return [] }
+        guard state.isPlaced else { return [] }
         let placement = state.placement(at: examined.now)
         let avoided = AvoidedNode.all(state, placement).map {
             Symptom(.nodeAvoided, .cluster(.avoided($0)), .notice, nodes: [$0.node])
@@ -116,7 +116,7 @@ struct ClusterSymptoms {
             }
         }
         return overdue.map { _ in
-            let lastHeard = state.nodes.values.filter { $0.liveness != .down }.map {
+            let lastHeard = state.nodes.values.filter { $0.agent != .down }.map {
                 $0.lastHeard(examined.evidence)
             }.min()
             return Symptom(
@@ -129,7 +129,7 @@ struct ClusterSymptoms {
     private var symptomsOfSharedAddresses: [Symptom] {
         var nodesByAddress = SortedMap<String, [NodeID]>()
         for (node, nodeState) in state.nodes
-        where !nodeState.address.isEmpty && nodeState.liveness == .up
+        where !nodeState.address.isEmpty && nodeState.agent.isHeard
             && nodeState.listing.departure == nil
         {
             nodesByAddress.update(nodeState.address, default: []) { $0.append(node) }

@@ -1,5 +1,6 @@
 internal import MusterCore
 package import MusterModel
+internal import MusterSafety
 internal import MusterState
 internal import MusterVerdicts
 
@@ -79,7 +80,7 @@ struct CopySymptoms {
                 let group = groups.first(where: { $0.missing.contains(node) })
             else { return nil }
             // An empty server must not be started by hand, because it would vote in place of its earlier disk.
-            let isEmpty = state.nodes[node]?.hasData == false
+            let isEmpty = state.nodes[node]?.content.hasData == false
             let join = Advice(
                 .add(node: node, role: .voter, groups: .all, wipe: nil), to: "let Muster start it")
             return Symptom(
@@ -140,7 +141,7 @@ struct CopySymptoms {
         let node = nodeState.identity.node
         return state.refusalIfLastCopiesAreMissing(on: node).map { refusal in
             let condition = CopyCondition.lastCopyOnEarlierDisk(
-                refusal, hasRunOnNewDisk: !nodeState.blank)
+                refusal, hasRunOnNewDisk: !nodeState.content.wasEmptyAtStart)
             return Symptom(
                 .lastCopyMissing, .copies(condition), nodes: [node], since: nodeState.started
             )
@@ -177,9 +178,10 @@ struct CopySymptoms {
     /// The cause has its own symptom, so this one is only a notice.
     private func symptomOfUnavailableGroups(on nodeState: NodeState) -> Symptom? {
         let node = nodeState.identity.node
-        let isMachineDown = nodeState.liveness == .down && !examined.isServerInContact(node)
+        let isMachineDown = nodeState.agent == .down && examined.witness(for: node) == nil
         guard isMachineDown || state.isServerDown(on: node), state.isMember(node),
-            !nodeState.missesLastCopies, !nodeState.blank || nodeState.inventory != nil
+            !nodeState.missesLastCopies,
+            !nodeState.content.wasEmptyAtStart || nodeState.inventory != nil
         else { return nil }
         let groups = state.protectedGroups(on: node).filter {
             !$0.belongsToEngine && !$0.canSpareMember

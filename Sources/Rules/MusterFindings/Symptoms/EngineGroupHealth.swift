@@ -21,7 +21,7 @@ package struct EngineGroupHealth: Sendable {
         let nodesNotRemoved = state.nodes.filter {
             state.tombstones[$0.value.identity.store] == nil
         }
-        let stopped = nodesNotRemoved.filter { $0.value.hasStoppedServer }.map(\.key)
+        let stopped = nodesNotRemoved.filter { $0.value.serverFailure?.extent == .whole }.map(\.key)
         let nodesWithRunningServer = nodesNotRemoved.filter {
             $0.value.isObserved && !stopped.contains($0.key)
         }
@@ -52,12 +52,6 @@ package struct EngineGroupHealth: Sendable {
 extension NodeState {
     /// Whether the node's agent runs and can query its server.
     fileprivate var isObserved: Bool {
-        liveness == .up && !hasPartialFailure
-            && !problems.contains { $0.code == .unobserved || $0.code == .accessRefused }
-    }
-
-    /// Whether the node's agent reports that the whole server does not work.
-    fileprivate var hasStoppedServer: Bool {
-        problems.contains { $0.code.meansServerFailure && $0.group == nil && !$0.keepsVoting }
+        agent.isHeard && serverFailure?.extent != .service && !isServerUnobserved
     }
 }

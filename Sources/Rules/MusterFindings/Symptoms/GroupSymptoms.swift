@@ -1,12 +1,13 @@
 internal import MusterCore
 package import MusterModel
+internal import MusterSafety
 package import MusterState
 package import MusterVerdicts
 
 /// What can be the matter with a group that Muster manages.
 package enum GroupCondition: Sendable {
-    /// Too few voters run.
-    case tooFewRunning(running: [NodeID], away: [AbsentVoter])
+    /// Too few voters run. `hasFailedMajority` is false if the silent ones could still complete a majority.
+    case tooFewRunning(running: [NodeID], away: [AbsentVoter], hasFailedMajority: Bool)
     /// Enough voters run, but they elect no leader.
     case noElection(running: [NodeID], voters: Int)
     /// These voters had lost entries and have caught up. The other voters are no majority, so
@@ -147,7 +148,7 @@ struct GroupSymptoms {
 
     private func symptomOfUnknownHealth(of id: GroupID, _ health: GroupHealth) -> Symptom {
         let voters = health.voters.filter { !examined.isSecondMember($0, in: id) }
-        let down = voters.filter { state.nodes[$0]?.liveness != .up }
+        let down = voters.filter { state.nodes[$0]?.agent.isHeard != true }
         let silent = voters.filter { down.contains($0) || !examined.isHeard($0) }
         let idle =
             silent.isEmpty && !health.runningVoters.isEmpty
@@ -168,7 +169,7 @@ struct GroupSymptoms {
                 health.participatingVoters.contains(leader)
             {
                 .oldContacts(leader)
-            } else if let leader = silent.first(where: examined.inspection.isFollowed) {
+            } else if let leader = silent.first(where: isFollowed) {
                 .leaderWithoutAgent(leader)
             } else {
                 silent.isEmpty ? .noLeader : .silentAgents
@@ -190,6 +191,8 @@ struct GroupSymptoms {
                 && !state.isVoter(seat.node, in: group)
         }.map(\.node)
     }
+
+    private func isFollowed(_ node: NodeID) -> Bool { examined.witness(for: node) == .follower }
 
     private func cannotQuestionServer(_ node: NodeID) -> Bool {
         state.nodes[node]?.problems.contains { $0.code == .accessRefused } == true
@@ -258,7 +261,7 @@ struct GroupSymptoms {
 
     /// Whether nothing is known against an unhealthy voter except that it does not keep up. It still votes.
     private func onlyLags(_ node: NodeID, in group: GroupID) -> Bool {
-        guard let nodeState = state.nodes[node], nodeState.liveness == .up,
+        guard let nodeState = state.nodes[node], nodeState.agent.isHeard,
             !nodeState.reportsTrouble, state.isMember(nodeState.identity, of: group),
             nodeState.strays.isEmpty, state.refusalIfWrongData(of: node) == nil
         else { return false }
@@ -350,7 +353,7 @@ struct GroupSymptoms {
             state.nodes[member.node].map { (isOnItsDisk: member.isOn($0.identity.store), node: $0) }
         }
         let isGone = members.allSatisfy { isOnItsDisk, node in
-            isOnItsDisk && node.liveness == .up && !node.groups.isEmpty && node.listed(id) == nil
+            isOnItsDisk && node.agent.isHeard && !node.groups.isEmpty && node.listed(id) == nil
         }
         guard isGone, let first = members.first else { return nil }
         return symptom(.groupGone, id, .unlisted(by: first.node.identity), .notice)

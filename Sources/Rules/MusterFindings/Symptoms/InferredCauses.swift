@@ -36,7 +36,7 @@ struct InferredCauses {
     /// node's silence while no manager runs.
     private var symptomOfManySilentMembers: Symptom? {
         let members = state.nodes.filter { state.isMember($0.key) }
-        let silent = members.filter { $0.value.liveness != .up || !examined.isHeard($0.key) }.map(
+        let silent = members.filter { !$0.value.agent.isHeard || !examined.isHeard($0.key) }.map(
             \.key)
         let silentWithoutHold = silent.filter { !state.isHeld($0, at: examined.now) }
         guard silentWithoutHold.count * 2 >= members.count, silentWithoutHold.count >= 2 else {
@@ -44,7 +44,7 @@ struct InferredCauses {
         }
         let lastHeard = silentWithoutHold.compactMap { node in
             state.nodes[node].flatMap {
-                $0.liveness == .up
+                $0.agent.isHeard
                     ? examined.evidence.nodes[node]?.heard.appended : $0.startOfOutage
             }
         }
@@ -116,7 +116,7 @@ struct InferredCauses {
     /// The members whose new disk is not empty, for example because their server has tried to start on it.
     private var strandedOnOtherDisks: [NodeID] {
         state.nodes.filter { node, nodeState in
-            nodeState.liveness == .up && nodeState.strays.isEmpty
+            nodeState.agent.isHeard && nodeState.strays.isEmpty
                 && state.refusalIfWrongData(of: node)?.code == .storeChanged
                 && examined.advice(on: .node(node)).isEmpty
         }.map(\.key)
@@ -124,8 +124,8 @@ struct InferredCauses {
 
     private func symptomOfLostData(of nodeState: NodeState) -> Symptom? {
         let node = nodeState.identity.node
-        guard nodeState.liveness == .up,
-            state.mustRejoinAsNewMember(nodeState) || state.waitsToRejoin(node)
+        guard nodeState.agent.isHeard,
+            state.disk(of: nodeState).needsRejoin || state.waitsToRejoin(node)
                 || state.awaitsReplicasOfLostDisk(node),
             state.refusalIfWrongData(of: node) == nil,
             examined.advice(on: .disk(node)).isEmpty
@@ -146,7 +146,7 @@ struct InferredCauses {
     private func adviceOnLostData(of node: NodeID) -> [Advice] {
         guard state.changes[node] == nil, state.nodes[node]?.drained == nil else { return [] }
         let request =
-            state.allocation.movesReplicasIndividually
+            state.isPlaced
             ? Advice(
                 .drain(node: node), to: "move its replicas to other nodes if that data is gone")
             : Advice(.replace(node: node, with: node), to: "let it join again if that data is gone")

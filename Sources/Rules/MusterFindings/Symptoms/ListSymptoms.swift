@@ -54,7 +54,7 @@ struct ListSymptoms {
         }
         if state.hasOutage {
             let absent = state.nodes.filter {
-                $0.value.listing.isMember && $0.value.liveness != .up
+                $0.value.listing.isMember && !$0.value.agent.isHeard
             }
             found.append(
                 Symptom(
@@ -78,7 +78,7 @@ struct ListSymptoms {
         for hold in node.ordinaryHolds.live(at: examined.now) {
             add(.held, .held(hold), .notice, since: hold.since)
         }
-        if listing.isMember, node.liveness == .down, !state.hasOutage {
+        if listing.isMember, node.agent == .down, !state.hasOutage {
             add(
                 .memberDown, .down(node.removal), examined.severity(ofOutageOf: [name]),
                 since: node.livenessSince)

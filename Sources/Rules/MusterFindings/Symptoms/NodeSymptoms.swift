@@ -1,5 +1,6 @@
 package import MusterCore
 package import MusterModel
+internal import MusterSafety
 internal import MusterState
 internal import MusterVerdicts
 
@@ -98,15 +99,15 @@ struct NodeSymptoms {
 
     private func symptomOfSilence(of nodeState: NodeState) -> Symptom? {
         let node = nodeState.identity.node
-        let isRecorded = nodeState.liveness == .down || nodeState.liveness == .suspect
+        let isRecorded = nodeState.agent == .down || nodeState.liveness == .suspect
         guard state.isMember(node), isRecorded || isSilentWithoutRecord(nodeState) else {
             return nil
         }
-        let leader = examined.inspection.leader(reaching: node)
-        let hasWorkingServer = examined.isServerInContact(node)
-        let isBlocked = nodeState.problems.contains {
-            [.wrongServer, .accessRefused, .unobserved].contains($0.code)
-        }
+        let witness = examined.inspection.witness(for: node)
+        let leader: NodeID? = if case .leader(let leader) = witness { leader } else { nil }
+        let hasWorkingServer = witness != nil
+        let isBlocked =
+            nodeState.isServerUnobserved || nodeState.problems.contains { $0.code == .wrongServer }
         let condition: NodeCondition =
             hasWorkingServer
             ? .agentSilent(reachedBy: leader, isBlocked: isBlocked)
@@ -124,7 +125,7 @@ struct NodeSymptoms {
     /// silent, `InferredCauses` tells it for all of them.
     private func isSilentWithoutRecord(_ nodeState: NodeState) -> Bool {
         let silence = examined.healthTime - nodeState.lastHeard(examined.evidence)
-        guard nodeState.liveness == .up,
+        guard nodeState.agent.isHeard,
             silence > state.lease * Policy.downLeases + ClusterSymptoms.decisionDelayMax
         else {
             return false
@@ -136,8 +137,8 @@ struct NodeSymptoms {
     /// It is no `advice` of the symptom, because only a person knows whether the node will return.
     private func useOfWaitingNode(for nodeState: NodeState) -> [Advice] {
         let node = nodeState.identity.node
-        guard nodeState.liveness == .down, !state.isHeld(node, at: examined.now) else { return [] }
-        if state.allocation.movesReplicasIndividually { return examined.additionOfWaitingNode }
+        guard nodeState.agent == .down, !state.isHeld(node, at: examined.now) else { return [] }
+        if state.isPlaced { return examined.additionOfWaitingNode }
         guard state.changes[node] == nil else { return [] }
         let requests = examined.waitingNodes.lazy.map {
             Advice(
@@ -153,9 +154,7 @@ struct NodeSymptoms {
         let hasLostGroup = state.groups(of: nodeState.identity.node).contains {
             examined.health[$0]?.condition == .lost
         }
-        guard state.refusalIfRemovalsAreSuspended == nil, !hasLostGroup,
-            let wait = examined.verdicts[.removal(nodeState.identity.node)].wait,
-            case .removalDelay = wait.reason, case .time(let due) = wait.until
+        guard !hasLostGroup, let due = examined.timeOfRemoval(of: nodeState.identity.node)
         else { return .open }
         let request = Advice(.remove(node: nodeState.identity.node), to: "")
         if examined.wouldBeAccepted(request) { return .removal(at: due) }
@@ -197,7 +196,7 @@ struct NodeSymptoms {
     private func removalOfAbsentLearner(_ node: NodeID) -> [Advice] {
         guard !state.groups(of: node).contains(where: { state.isVoter(node, in: $0) }),
             state.changes[node] == nil,
-            examined.inspection.leader(reaching: node) == nil
+            examined.witness(for: node) == nil
         else { return [] }
         return [Advice(.remove(node: node), to: "remove it, if it will not start")].filter(
             examined.wouldBeAccepted)
@@ -237,7 +236,7 @@ struct NodeSymptoms {
     /// The last heartbeat of the recorded disk, if only another disk is heard now. A machine that restarts
     /// quickly on an empty disk looks like this until its earlier disk counts as down.
     private func silenceBeforeOtherDisk(of nodeState: NodeState) -> Timestamp? {
-        guard nodeState.liveness != .down,
+        guard nodeState.agent != .down,
             let heard = examined.evidence.nodes[nodeState.identity.node],
             let rival = heard.rival, rival.store != nodeState.identity.store,
             rival.heard.appended - heard.heard.appended > state.lease / 2
@@ -249,7 +248,7 @@ struct NodeSymptoms {
     /// when an announcement from the node's former disk arrives late, and is recorded last.
     private func symptomOfAgentOnOtherDisk(of nodeState: NodeState) -> Symptom? {
         let node = nodeState.identity.node
-        guard nodeState.liveness == .down, nodeState.conflict == nil,
+        guard nodeState.agent == .down, nodeState.conflict == nil,
             let heard = examined.evidence.nodes[node]
         else { return nil }
         let lastHeartbeats = [
@@ -318,7 +317,7 @@ struct NodeSymptoms {
     /// Only a notice, because somebody may use the machine for another cluster on purpose.
     private func symptomOfOtherCluster(on nodeState: NodeState) -> Symptom? {
         let node = nodeState.identity.node
-        guard let foreign = state.refusalIfForeignData(nodeState), nodeState.liveness == .up,
+        guard let foreign = state.refusalIfForeignData(nodeState), nodeState.agent.isHeard,
             let removal = state.newestTombstone(of: node), nodeState.started > removal.at
         else { return nil }
         return Symptom(
@@ -428,7 +427,7 @@ struct NodeSymptoms {
 
     private func additionIfVotersAreMissing(of removed: [NodeID]) -> [Advice] {
         guard areVotersMissing else { return [] }
-        return removed.filter { state.nodes[$0]?.liveness == .up && state.changes[$0] == nil }
+        return removed.filter { state.nodes[$0]?.agent.isHeard == true && state.changes[$0] == nil }
             .map {
                 Advice(
                     .add(node: $0, role: .voter, groups: .all, wipe: nil),

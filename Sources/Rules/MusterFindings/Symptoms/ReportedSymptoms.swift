@@ -1,5 +1,6 @@
 internal import MusterCore
 internal import MusterModel
+internal import MusterSafety
 internal import MusterState
 
 /// Collects what agents report about their own nodes. Nodes with the same problem share a symptom.
@@ -36,7 +37,7 @@ struct ReportedSymptoms {
         let node = nodeState.identity.node
         switch problem.code {
         // Without its data, the server repairs nothing and can lose writes.
-        case .serverDown where lacksItsData(nodeState): return ""
+        case .serverDown where mustNotBeStartedByHand(nodeState): return ""
         // Such a server can make the right ones end, by telling them that they were removed.
         case .serverDown where !nodeState.strays.isEmpty:
             return "leave it stopped while it has the data of a separate group"
@@ -64,12 +65,13 @@ struct ReportedSymptoms {
         state.seats.all.contains {
             $0.node == node && $0.step.name == .start && $0.step.attempt > 1
                 && state.isInProgress($0)
-        } && (state.nodes[node]?.blank == true || !state.allocation.movesReplicasIndividually)
+        } && (state.nodes[node]?.content.wasEmptyAtStart == true || !state.isPlaced)
     }
 
     /// Whether a group works only thanks to this voter, because another one is away.
     private func isNeededForMajority(_ node: NodeID) -> Bool {
-        let isReached = examined.inspection.leader(reaching: node) != nil
+        let isReached =
+            if case .leader = examined.inspection.witness(for: node) { true } else { false }
         return state.groups(of: node).contains { group in
             guard let health = examined.health[group], health.voters.contains(node) else {
                 return false
@@ -128,7 +130,7 @@ struct ReportedSymptoms {
         }
         let mayNeedRequest =
             problem.addressChange != nil || code == .serverDown
-            || code == .serverSilent && state.allocation.movesReplicasIndividually
+            || code == .serverSilent && state.isPlaced
         guard mayNeedRequest, severity == .trouble, symptom.awaitedNodes.isEmpty else {
             return symptom
         }
@@ -148,12 +150,12 @@ struct ReportedSymptoms {
     }
 
     private func isAbsent(_ node: NodeID) -> Bool {
-        state.nodes[node].map { $0.liveness != .up || state.isServerDown(on: node) } ?? false
+        state.nodes[node].map { !$0.agent.isHeard || state.isServerDown(on: node) } ?? false
     }
 
     /// Whether one of the node's groups works, and no member has contact with the node's server.
     private func isMissedByLeader(_ node: NodeID) -> Bool {
-        !examined.isServerInContact(node)
+        examined.inspection.witness(for: node) == nil
             && state.groups(of: node).contains { examined.health[$0]?.condition == .works }
     }
 
@@ -218,9 +220,10 @@ struct ReportedSymptoms {
         }
     }
 
-    private func lacksItsData(_ nodeState: NodeState) -> Bool {
+    /// Whether the disk is known or suspected to lack the data of its member.
+    private func mustNotBeStartedByHand(_ nodeState: NodeState) -> Bool {
         let node = nodeState.identity.node
-        return state.mustRejoinAsNewMember(nodeState) || state.waitsToRejoin(node)
+        return state.disk(of: nodeState).needsRejoin || state.waitsToRejoin(node)
             || nodeState.missesLastCopies
             || state.groupWithUnknownMemberDisk(of: node) != nil
             || !examined.advice(on: .disk(node)).isEmpty
@@ -259,14 +262,15 @@ struct ReportedSymptoms {
             return false
         }
         // The server has returned, and its silent agent cannot say so.
-        if [.serverDown, .serverSilent].contains(problem.code), state.nodes[node]?.liveness != .up,
-            examined.isServerInContact(node)
+        if [.serverDown, .serverSilent].contains(problem.code),
+            state.nodes[node]?.agent.isHeard != true,
+            examined.witness(for: node) != nil
         {
             return false
         }
         // The finding about the silent member has this warning.
-        if problem.preventsStart, state.nodes[node]?.liveness != .up, state.isMember(node),
-            !examined.isServerInContact(node), StartRisk(of: node, in: state) == .reported(problem)
+        if problem.preventsStart, state.nodes[node]?.agent.isHeard != true, state.isMember(node),
+            examined.witness(for: node) == nil, StartRisk(of: node, in: state) == .reported(problem)
         {
             return false
         }
@@ -286,6 +290,6 @@ struct ReportedSymptoms {
         guard state.membership(of: node) == .removed else {
             return !problem.followsRemoval || state.isBeingRemoved(node)
         }
-        return problem.code == .other && state.nodes[node]?.liveness == .up
+        return problem.code == .other && state.nodes[node]?.agent.isHeard == true
     }
 }

@@ -29,7 +29,8 @@ extension Symptom {
                 (
                     .tooFewRunning(
                         running: running,
-                        away: away.map { Self.reasonForAbsence(of: $0, from: id, state) }),
+                        away: away.map { Self.reasonForAbsence(of: $0, from: id, state) },
+                        hasFailedMajority: health.hasFailedMajority),
                     away
                 )
             }
@@ -46,7 +47,7 @@ extension Symptom {
     )
         -> GroupCondition.AbsentVoter
     {
-        guard let nodeState = state.nodes[voter], nodeState.liveness == .up else {
+        guard let nodeState = state.nodes[voter], nodeState.agent.isHeard else {
             return .stopped(voter)
         }
         if isOnOtherDisk(voter, in: group, state) { return .onOtherDisk(voter) }

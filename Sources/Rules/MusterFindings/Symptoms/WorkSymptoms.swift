@@ -1,5 +1,6 @@
 package import MusterCore
 package import MusterModel
+internal import MusterSafety
 internal import MusterState
 internal import MusterVerdicts
 
@@ -67,7 +68,7 @@ struct WorkSymptoms {
                 ?? symptomIfRemovalNeedsSuccessor(of: node)
         }
         let isWorkingLeader =
-            [.noLeader, .stale].contains(refusal.code) && examined.inspection.isFollowed(node)
+            [.noLeader, .stale].contains(refusal.code) && examined.witness(for: node) == .follower
         let condition: WorkCondition =
             isWorkingLeader ? .removalOfWorkingLeader(node) : .removalBlocked(node, refusal)
         let symptom =
@@ -83,7 +84,7 @@ struct WorkSymptoms {
     /// The delay of a leader's removal runs although its server works, because only a leader's agent reports contacts.
     private func symptomIfLeaderStillWorks(_ nodeState: NodeState) -> Symptom? {
         let node = nodeState.identity.node
-        guard nodeState.removal != nil, examined.inspection.isFollowed(node) else { return nil }
+        guard nodeState.removal != nil, examined.witness(for: node) == .follower else { return nil }
         return Symptom(
             .removalBlocked, .work(.removalOfWorkingLeader(node)), .notice, nodes: [node]
         )
@@ -94,7 +95,7 @@ struct WorkSymptoms {
     private func symptomIfRemovalWasGivenUp(of nodeState: NodeState) -> Symptom? {
         let node = nodeState.identity.node
         guard case .removalDelay? = examined.verdicts[.removal(node)].wait?.reason,
-            nodeState.liveness == .down, let attempts = nodeState.repetition,
+            nodeState.agent == .down, let attempts = nodeState.repetition,
             attempts.aim.kind?.removesMember == true, attempts.last > nodeState.livenessSince
         else { return nil }
         return Symptom(
@@ -104,8 +105,7 @@ struct WorkSymptoms {
     }
 
     private func symptomIfRemovalNeedsSuccessor(of node: NodeID) -> Symptom? {
-        guard case .removalDelay? = examined.verdicts[.removal(node)].wait?.reason,
-            state.policy?.removesSilentNodes == true
+        guard examined.timeOfRemoval(of: node) != nil
         else { return nil }
         let (request, evidence, time) = (
             Advice(.remove(node: node), to: "remove it"), examined.evidence, examined.healthTime
@@ -208,7 +208,7 @@ struct WorkSymptoms {
     private func hasToGiveUpReplicas(_ node: NodeID) -> Bool {
         guard let nodeState = state.nodes[node] else { return false }
         return state.isBeingRemoved(node) || nodeState.drained != nil
-            || state.mustRejoinAsNewMember(nodeState)
+            || state.disk(of: nodeState).needsRejoin
     }
 
     private func awaitedNodes(of work: StuckWork) -> [NodeID] {

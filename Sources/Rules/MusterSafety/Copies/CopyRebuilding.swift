@@ -34,7 +34,8 @@ package struct CopyRebuilding: RuleComponent {
             // Classify the harm as the loss of a majority. A request can then accept the harm only
             // by naming the group.
             .map { $0.harm(.majority) }.filter { !departingDisk.risks.covers($0) }
-        return harms.isEmpty ? nil : .copiesPending(harms.subject)
+        if harms.isEmpty || ServerLiveness(situation).isUnreachedForLong(node) { return nil }
+        return .copiesPending(harms.subject)
     }
 
     /// The wait that keeps a removal or replacement open while the engine rebuilds copies, or may
@@ -48,6 +49,12 @@ package struct CopyRebuilding: RuleComponent {
         let reported = reportsOfRunningNodes.filter { $0.wanted != nil }
         let pending = reported.filter(isRebuildingCopy)
         if !pending.isEmpty {
+            // The node has failed again, and this change would hold up its next repair.
+            if change.isInPlace, !cluster.isHeld(change.node, at: now),
+                ServerLiveness(situation).isUnreachedForLong(change.node)
+            {
+                return nil
+            }
             return .wait(
                 waitBuilder.wait(
                     for: refusalWhileRebuilding(copiesOf: pending),
@@ -80,8 +87,8 @@ package struct CopyRebuilding: RuleComponent {
         let node = nodeState.identity.node
         let leaves = changes[node].map { $0.kind.removesMember && !$0.isInPlace } ?? false
         let awaitsReplacement = cluster.refusalIfMemberOnOtherDisk(nodeState.identity) != nil
-        let hasLostData = nodeState.groups.isEmpty && !cluster.groups(of: node).isEmpty
-        return nodeState.liveness == .up && !leaves && !awaitsReplacement && !hasLostData
+        let listsNoGroup = nodeState.groups.isEmpty && !cluster.groups(of: node).isEmpty
+        return nodeState.agent.isHeard && !leaves && !awaitsReplacement && !listsNoGroup
             && tombstones[nodeState.identity.store] == nil
             && !ServerLiveness(situation).isDead(node)
     }

@@ -150,10 +150,10 @@ package struct LastCopyGuard: RuleComponent {
     private func reportsWorkingCopy(_ nodeWithCopy: NodeID, of groups: ProtectedGroups) -> Bool {
         // This server has no agent that could confirm the copy, so believe the engine's report.
         guard let other = nodes[nodeWithCopy] else { return true }
-        guard !other.isAgentAway,
+        guard other.agent == .works,
             tombstones[other.identity.store] == nil,
             cluster.refusalIfMemberOnOtherDisk(other.identity) == nil,
-            !other.problems.contains(where: \.code.meansServerFailure)
+            other.serverFailure == nil
         else { return false }
         return (other.inventory?.protected ?? []).contains { reported in
             reported.copies.contains(nodeWithCopy) && reported.kind == groups.kind

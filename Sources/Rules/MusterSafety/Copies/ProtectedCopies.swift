@@ -97,7 +97,9 @@ package struct ProtectedCopies: RuleComponent {
     /// The protected groups with a copy on the node. Reports about running servers take precedence
     /// over those about stopped or partly failed servers, which may be outdated.
     package func groups(on node: NodeID) -> [ProtectedGroups] {
-        cluster.protectedGroups(on: node) { serverLiveness.isStopped($0) || $0.hasPartialFailure }
+        cluster.protectedGroups(on: node) {
+            serverLiveness.isStopped($0) || $0.serverFailure?.extent == .service
+        }
     }
 
     private func isPresentDisk(_ departingDisk: DepartingDisk) -> Bool {
@@ -121,7 +123,7 @@ package struct ProtectedCopies: RuleComponent {
     /// The refusal if the engine may have placed copies on a server that no agent observes.
     private func refusalIfCopiesAreUnknown(on node: NodeID) -> Refusal? {
         let isObserved = nodes.look(node) { nodeState in
-            nodeState.liveness == .up
+            nodeState.agent.isHeard
                 && !nodeState.problems.contains {
                     $0.code == .unobserved || $0.code == .accessRefused
                 }
@@ -146,7 +148,7 @@ package struct ProtectedCopies: RuleComponent {
         let staying = groups.copies.filter {
             $0 != node && canRelyOnCopies(on: $0, whileRemoving: node, leavingSince: since)
         }
-        let working = staying.count { nodes[$0]?.hasPartialFailure != true }
+        let working = staying.count { nodes[$0]?.serverFailure?.extent != .service }
         // Only the agent of a working server can tell whether the other copies keep up.
         return (isRepair && working > 0 ? staying.count : working) < groups.needed
     }
@@ -170,9 +172,9 @@ package struct ProtectedCopies: RuleComponent {
         }
         let servesAfterRemoval =
             nodeState.inventory?.protected.contains(where: \.outlivesRemoval) == true
-        return !nodeState.isAgentAway && !nodeState.isHeld(at: now)
+        return nodeState.agent == .works && !nodeState.isHeld(at: now)
             && (tombstones[nodeState.identity.store] == nil || servesAfterRemoval)
             && cluster.refusalIfMemberOnOtherDisk(nodeState.identity) == nil
-            && !nodeState.problems.contains { $0.code.meansServerFailure && !$0.keepsVoting }
+            && nodeState.serverFailure?.extent ?? .service == .service
     }
 }

@@ -104,15 +104,9 @@ package struct ChangeConditions: RuleComponent {
     }
 
     private func refusalToAddLearner(_ node: NodeID, _ proof: Proof) -> Refusal? {
-        if let refusal = refusalIfNameOrAddressIsTaken(node) { return refusal }
-        let (slots, learners) = (situation.maximumLearners(of: groupID, for: node), group.learners)
-        if learners.count >= slots { return .learnerSlot(in: groupID, learners, slots) }
-        if learners.count + 1 == slots && nodes[node]?.role == .readonly {
-            return .lastLearnerSlot(in: groupID, learners, slots)
-        }
-        let needsAllVoters = group.capabilities(for: node).addNeedsAllVoters
-        if !needsAllVoters || proof.unhealthy.isEmpty { return nil }
-        return .allVotersNeeded(in: groupID, proof.unhealthy)
+        refusalIfNameOrAddressIsTaken(node)
+            ?? LearnerConditions(situation, groupID)
+            .refusalToAdd(node, beside: group.learners, without: proof.unhealthy)
     }
 
     private func refusalToAddVoter(_ node: NodeID, _ proof: Proof) -> Refusal? {
@@ -207,7 +201,7 @@ package struct ChangeConditions: RuleComponent {
     /// Whether the member's server is running with its data. This uses the report of the member's
     /// own agent, or the leader's last contact if that agent is silent.
     private func isServerRunningWithData(_ node: NodeID) -> Bool {
-        guard let view = group.view(of: node), !group.hasLostData(node, on: view.member.store)
+        guard let view = group.view(of: node), group.mayHaveData(of: view.member)
         else { return false }
         if let state = group.selfReportedState(node) { return state != .stopped }
         return view.contactAge.map { $0 <= policy.lease } ?? false
@@ -225,7 +219,7 @@ package struct ChangeConditions: RuleComponent {
         let isRequestedByOperator =
             cluster.owningChange(of: seats[node, nil]?.owner)?.principal != nil
         let isRemoved = tombstones[nodeState.identity.store] != nil
-        return isRemoved || nodeState.blank || isRequestedByOperator
+        return isRemoved || nodeState.content.wasEmptyAtStart || isRequestedByOperator
             ? nil : Refusal.alreadyMember(node)
     }
 

@@ -66,7 +66,7 @@ package struct FollowerReports: RuleComponent {
             leader.node != node
         else { return false }
         if let selfReport = freshSelfReport(of: leader) { return selfReport.state == .leader }
-        return nodes[leader.node]?.liveness != .down
+        return nodes[leader.node]?.agent != .down
             && now - (referenceTime ?? now) < policy.lease
     }
 
@@ -94,9 +94,15 @@ package struct FollowerReports: RuleComponent {
         return members.contains { $0.node != node && acceptedLeader(of: $0)?.leader == node }
     }
 
+    /// Whether a voter has followed `node` within the last lease.
+    ///
     /// A voter calls an election when its leader falls silent. A learner may name a dead leader for ever.
     package func isFollowedByAnotherVoter(_ node: NodeID) -> Bool {
-        votersWithAgents.contains { $0.node != node && acceptedLeader(of: $0)?.leader == node }
+        votersWithAgents.contains { voter in
+            guard voter.node != node, let report = freshSelfReport(of: voter) else { return false }
+            return now - report.heard.appended <= policy.lease
+                && reports.acceptedLeader(of: voter.node)?.leader == node
+        }
     }
 
     /// Whether another voter follows `node` in a term later than `term`.

@@ -28,17 +28,25 @@ package struct GroupAssessment {
             let following = group.voters.filter {
                 $0 == latest.leader.node || leader(of: $0) == latest.leader.node
             }
-            let mayFollow = group.voters.filter {
-                isUpWithItsData($0) && !isStopped($0) && !group.isStoppedOrLeaderless($0)
-                    && group.view(of: $0)?.contactAge ?? .zero <= Self.slowContactAgeMax
-            }
-            return isMajority(latest.view.confirmed ? mayFollow : following) ? .unknown : condition
+            return isMajority(latest.view.confirmed ? votersThatMayFollow : following)
+                ? .unknown : condition
         }
         // Too few servers are left for an election, and they have no leader.
         let isLeaderless =
             !isMajority(availability.votersSeenRunning)
             && !isMajority(group.voters.filter { !isStopped($0) && !hasNoLeader($0) })
         return isLeaderless ? .lost : condition
+    }
+
+    /// Whether so many voters are known to have failed that the others are no majority. A silent voter may
+    /// still run behind a partition, so a forced recovery could lose its writes.
+    package var hasFailedMajority: Bool {
+        let situation = group.situation
+        let mayWork = group.voters.filter { voter in
+            guard let nodeState = situation.cluster.nodes[voter] else { return true }
+            return !NodeAssessment(nodeState, in: situation).hasFailed && !isStopped(voter)
+        }
+        return !isMajority(mayWork)
     }
 
     private func isMajority(_ voters: [NodeID]) -> Bool {
@@ -48,14 +56,27 @@ package struct GroupAssessment {
     /// Some agents report nothing about the groups of a stopped server, but only the stop itself.
     private func isStopped(_ voter: NodeID) -> Bool {
         if let state = group.selfReportedState(voter) { return state == .stopped }
-        guard let node = group.situation.cluster.nodes[voter], node.liveness == .up else {
+        guard let node = group.situation.cluster.nodes[voter], node.agent.isHeard else {
             return false
         }
-        return node.problems.contains { $0.code == .serverDown }
+        return node.serverFailure?.isStopped == true
     }
 
-    private func isUpWithItsData(_ voter: NodeID) -> Bool {
-        group.situation.cluster.nodes[voter]?.liveness == .up && !group.isDead(voter)
+    /// The voters that may have confirmed the leader, and have not failed since.
+    private var votersThatMayFollow: [NodeID] {
+        let intact = group.voters.filter {
+            mayHaveData($0) && !isStopped($0) && !group.isStoppedOrLeaderless($0)
+        }
+        // If a failed voter may have given the confirmation, it says nothing about a silent one that the leader misses.
+        let countsSilent = intact.count == group.voters.count || group.missingEvidence[.contactAge]
+        return intact.filter { voter in
+            (countsSilent || group.nodes[voter]?.agent.isHeard == true)
+                && group.view(of: voter)?.contactAge ?? .zero <= Self.slowContactAgeMax
+        }
+    }
+
+    private func mayHaveData(_ voter: NodeID) -> Bool {
+        group.view(of: voter).map { group.mayHaveData(of: $0.member) } ?? false
     }
 
     private func leader(of voter: NodeID) -> NodeID? {

@@ -61,14 +61,14 @@ package struct GroupAvailability: RuleComponent {
     /// silent too, and knows nothing about the right one. A partly failed server still votes.
     private func worksDespiteReport(_ view: MemberView) -> Bool {
         guard let nodeState = nodes[view.member.node], view.member.isOn(nodeState.identity.store),
-            view.contactAge.map({ $0 <= policy.lease }) == true
+            view.contactAge.map({ $0 <= policy.lease }) == true,
+            let failure = nodeState.serverFailure
         else { return false }
-        if nodeState.hasPartialFailure { return !group.isStoppedOrLeaderless(view.member.node) }
+        if failure.extent == .service { return !group.isStoppedOrLeaderless(view.member.node) }
         let harmless: [NodeProblem.Code] =
-            nodeState.liveness == .up
+            nodeState.agent.isHeard
             ? [.addressWrong] : [.serverDown, .serverSilent, .wrongServer]
-        let failures = nodeState.problems.map(\.code).filter(\.meansServerFailure)
-        return !failures.isEmpty && failures.allSatisfy(harmless.contains)
+        return failure.consists(of: harmless)
     }
 
     /// The voters whose agents say that their servers run, in node order.

@@ -26,7 +26,7 @@ struct MinimumVoters: RuleComponent {
         // With replica placement, the minimum grows with the number of voters, so the promotion of
         // the successor may have raised the minimum. Cap the minimum at the number of remaining
         // voters, so that the old member can still leave.
-        if !cluster.allocation.derivesTargetSizeFromMembers, successor != node,
+        if cluster.isPlaced, successor != node,
             group.isVoter(successor),
             seats[node, group.id]?.owner == .change(node)
         {
@@ -74,7 +74,7 @@ struct MinimumVoters: RuleComponent {
     /// unhealthy voter.
     private func willBecomeAdditionalVoter(_ seat: Seat) -> Bool {
         guard seat.want == .voter, cluster.isInProgress(seat), let nodeState = nodes[seat.node],
-            nodeState.liveness == .up, nodeState.identity.store == seat.store,
+            nodeState.agent.isHeard, nodeState.identity.store == seat.store,
             cluster.refusalIfIdentityIsInvalid(nodeState) == nil, !group.isVoter(seat.node)
         else { return false }
         return seat.instead.map { !group.isVoter($0) || group.healthyVoters.contains($0) } ?? true

@@ -216,10 +216,9 @@ package final class ObservedGroup: RuleComponent {
             if !member.isOn(nodeState.identity.store) { return true }
             if cluster.refusalIfIdentityIsInvalid(nodeState) != nil { return true }
             if nodeState.strays.contains(where: { $0.group == group }) { return true }
-            if countsPartlyFailedVoters && nodeState.hasPartialFailure { return false }
-            return nodeState.problems.contains {
-                $0.code.meansServerFailure && $0.group ?? group == group
-            }
+            guard let failure = nodeState.serverFailure else { return false }
+            return failure.affects(group)
+                && !(countsPartlyFailedVoters && failure.extent == .service)
         }
         guard let isBroken else { return false }
         return isBroken
@@ -231,21 +230,17 @@ package final class ObservedGroup: RuleComponent {
         return state == .stopped || state == .candidate
     }
 
-    /// Whether the disk of a member was lost, or has lost acknowledged entries.
-    ///
-    /// - Parameter store: the disk that the group has for the member; nil if the view does not name
-    ///   it.
-    func hasLostData(_ node: NodeID, on store: StoreID?) -> Bool {
-        guard let nodeState = nodes[node] else { return false }
-        let isOnAnotherDisk = store != nil && store != nodeState.identity.store
-        return isOnAnotherDisk || nodeState.regressed != nil
+    /// Whether the member's node is not known to have lost what the member has acknowledged.
+    func mayHaveData(of member: Member) -> Bool {
+        nodes.look(member.node) { $0.hasData(of: member) } ?? true
     }
 
     /// Whether a member has lost its data, or neither the manager nor the leader can reach it.
     package func isDead(_ node: NodeID) -> Bool {
         let view = view(of: node)
-        if hasLostData(node, on: view?.member.store) { return true }
-        guard nodes[node]?.liveness == .down else { return false }
+        let member = view?.member ?? Member(node: node, store: nil, role: .voter)
+        if !mayHaveData(of: member) { return true }
+        guard nodes[node]?.agent == .down else { return false }
         return view?.contactAge.map { $0 > policy.lease } ?? true
     }
 
@@ -375,7 +370,7 @@ package final class ObservedGroup: RuleComponent {
         let voters = self.voters
         let needed = Proof.quorum(of: voters.count)
         let remaining = members.filter {
-            $0.member.role == .voter && !hasLostData($0.member.node, on: $0.member.store)
+            $0.member.role == .voter && mayHaveData(of: $0.member)
         }
         if voters.isEmpty || remaining.count >= needed { return nil }
         // Just after restored data was adopted, the recorded members still have their old disks.
@@ -404,7 +399,7 @@ package final class ObservedGroup: RuleComponent {
         if runningVoters.count >= Proof.quorum(of: voters.count) { return nil }
         var refusal = voters.lazy.compactMap { [cluster] voter in
             cluster.nodes[voter].flatMap {
-                $0.liveness == .up ? cluster.refusalIfForeignData($0) : nil
+                $0.agent.isHeard ? cluster.refusalIfForeignData($0) : nil
             }
         }.first
         refusal?.group = id

@@ -50,10 +50,7 @@ package struct PendingEvidence: RuleComponent {
     }
 
     private func isExpectedToSendGroupReports(_ nodeState: borrowing NodeState) -> Bool {
-        !nodeState.isAgentAway
-            && !nodeState.problems.contains {
-                $0.code.meansServerFailure && $0.group == nil && !$0.keepsVoting
-            }
+        nodeState.agent == .works && nodeState.serverFailure?.extent != .whole
     }
 
     /// Whether some voter is up, but does not count as healthy yet because too few reports about it

@@ -103,8 +103,7 @@ package struct QuorumProver: RuleComponent {
         guard let nodeState = nodes[node], let member = groups[group]?.member(node) else {
             return false
         }
-        return nodeState.liveness == .down || nodeState.regressed != nil
-            || !member.isOn(nodeState.identity.store)
+        return nodeState.agent == .down || !nodeState.hasData(of: member)
     }
 }
 

@@ -80,7 +80,7 @@ package struct StopConditions: RuleComponent {
         guard let refusal = group.refusalIfViewIsUnusable else { return nil }
         let isOfFailedLeader =
             refusal.code == .changeNotPermitted
-            && group.leader.flatMap { nodes[$0.node] }?.hasPartialFailure == true
+            && group.leader.flatMap { nodes[$0.node] }?.serverFailure?.extent == .service
         return refusal.isOfReconciliation || isOfFailedLeader
             ? group.refusalIfTermIsTooNew : refusal
     }
@@ -96,10 +96,10 @@ package struct StopConditions: RuleComponent {
         let availability = GroupAvailability(group)
         guard let latest = availability.freshLeaderReport, latest.view.confirmed else {
             let isEmpty = nodes.look(node) { nodeState in
-                nodeState.blank && nodeState.groups.isEmpty
+                nodeState.content == .nothing
                     && group.recordedState.member(node)?.isOn(nodeState.identity.store) == false
             }
-            let hangs = nodes[node]?.problems.contains { $0.code == .serverSilent } == true
+            let hangs = nodes[node]?.serverFailure?.hangs == true
             return isEmpty == true || group.selfReportedState(node) == .stopped
                 || hangs && availability.condition == .lost
         }

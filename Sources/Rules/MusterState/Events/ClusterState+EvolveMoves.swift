@@ -57,7 +57,7 @@ extension ClusterState {
     /// Updates `isAdmitted` when the policy switches replica placement on or off. With placement,
     /// this flag keeps a node in the cluster even while it has no replica.
     mutating func updateAdmissionAfterPolicyChange(before old: Policy?) {
-        let tracksAdmission = allocation.allowsMembersWithoutReplicas
+        let tracksAdmission = isPlaced
         if tracksAdmission == (old?.replicas ?? 0 > 0) { return }
         let members =
             tracksAdmission

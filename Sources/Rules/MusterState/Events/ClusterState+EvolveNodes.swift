@@ -20,7 +20,7 @@ extension ClusterState {
             forgotten.append(node)
         case .joined(let node):
             endChange(of: node)
-            if allocation.allowsMembersWithoutReplicas {
+            if isPlaced {
                 nodes.update(node) { $0.isAdmitted = true }
             }
         case .removed(let node, let store, let reason):
@@ -62,7 +62,7 @@ extension ClusterState {
         if !forgotten.isEmpty { forgotten.removeAll { $0 == node } }
         guard let old = nodes[node] else {
             var new = NodeState(up, at: at)
-            new.isAdmitted = allocation.allowsMembersWithoutReplicas && isMember(node)
+            new.isAdmitted = isPlaced && isMember(node)
             nodes[node] = new
             for group in groups(of: node) { keepExistingLearnerRole(of: node, in: group) }
             return
@@ -127,11 +127,11 @@ extension ClusterState {
             if old == nil {
                 for member in members { keepExistingLearnerRole(of: member.node, in: group) }
             }
-            if allocation.allowsMembersWithoutReplicas { markAsAdmitted(members) }
+            if isPlaced { markAsAdmitted(members) }
             if old != members { membershipVersion = membershipVersion.next }
         case .configurationDisputed(let group, let version, _):
             groups.update(group) { [at] in ($0.disputed, $0.disputedSince) = (version, at) }
-        case .driftDetected where !allocation.adoptsManualChanges: break
+        case .driftDetected where isPlaced: break
         case .driftDetected(let group, let appeared, let vanished, let changed):
             for node in appeared + changed { setRoleFromObservedMember(of: node, in: group) }
             for node in vanished { recordManualRemoval(node, from: group) }
@@ -168,7 +168,7 @@ extension ClusterState {
     /// Rule 2.6: a member that was a learner before Muster first saw it is not promoted
     /// automatically.
     private mutating func keepExistingLearnerRole(of node: NodeID, in group: GroupID) {
-        guard allocation.adoptsManualChanges, changes[node] == nil,
+        guard !isPlaced, changes[node] == nil,
             groups[group]?.member(node)?.role == .learner
         else { return }
         setRoleFromObservedMember(of: node, in: group)

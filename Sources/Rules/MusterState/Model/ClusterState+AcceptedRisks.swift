@@ -10,13 +10,10 @@ extension ClusterState {
         guard nodeState.lastCopies?.risks.isEmpty == false else { return false }
         let identity = nodeState.identity
         let hasOnlyPresentDisk =
-            isMemberWithCurrentDisk(identity) && refusalIfMemberOnOtherDisk(identity) == nil
-            && SecondMembers(self).all(of: identity.node).isEmpty
-        let hasItsData =
-            !nodeState.missesLastCopies && nodeState.regressed == nil && !hasEmptyDisk(nodeState)
+            isMemberWithCurrentDisk(identity) && SecondMembers(self).all(of: identity.node).isEmpty
+        let hasItsData = !nodeState.missesLastCopies && disk(of: nodeState) == .works
         let isLeftAlone =
-            changes[identity.node] == nil && tombstones[identity.store] == nil
-            && !seats.all.contains { $0.node == identity.node }
+            changes[identity.node] == nil && !seats.all.contains { $0.node == identity.node }
         return hasOnlyPresentDisk && hasItsData && isLeftAlone
     }
 }

@@ -37,15 +37,14 @@ extension ClusterState {
     /// Rule 2.11: the refusal to clear a node's disk automatically if only a leader claims that the
     /// node has lost data. Nil if the node's own reports confirm the loss, or if the disk is empty.
     package func refusalIfOnlyLeaderReportsLoss(_ nodeState: NodeState) -> Refusal? {
-        guard allocation.replacesLostDisksInPlace, mustRejoinAsNewMember(nodeState) else {
+        guard !isPlaced, disk(of: nodeState).needsRejoin else {
             return nil
         }
         guard nodeState.blank else {
             return Refusal.storeRegressedByLeader.isReason(of: nodeState.regressed)
                 ? nodeState.regressed : nil
         }
-        let hasData = nodeState.groups.contains { $0.applied != nil }
-        return hasData ? .storeChangedByLeader(nodeState.identity.node) : nil
+        return nodeState.content.hasData ? .storeChangedByLeader(nodeState.identity.node) : nil
     }
 
     /// Whether the node is a member of the group with the disk in `identity`. If the engine does
@@ -59,39 +58,10 @@ extension ClusterState {
         group.member(identity.node).map { !$0.isOn(identity.store) } ?? false
     }
 
-    /// Whether the node can only return as a new member: it has a blank disk, or its disk has lost
-    /// acknowledged entries.
-    package func mustRejoinAsNewMember(_ nodeState: NodeState) -> Bool {
-        nodeState.blank
-            ? refusalIfMemberOnOtherDisk(nodeState.identity) != nil : hasLostEntries(nodeState)
-    }
-
-    /// Whether the node started with an empty disk, and has not received any group's data since.
-    package func hasEmptyDisk(_ nodeState: NodeState) -> Bool {
-        nodeState.blank
-            && !(nodeState.groups.contains { $0.applied != nil }
-                && isMemberWithCurrentDisk(nodeState.identity))
-    }
-
-    /// Whether the node is a member whose disk has lost acknowledged entries.
-    package func hasLostEntries(_ nodeState: NodeState) -> Bool {
-        nodeState.regressed != nil && tombstones[nodeState.identity.store] == nil
-            && isMemberWithCurrentDisk(nodeState.identity)
-    }
-
-    /// Whether the node has data with which it cannot be a member: the disk has lost entries or was
-    /// removed, a group has the node on another disk, or the server does not work.
-    package func hasUnusableData(_ nodeState: NodeState) -> Bool {
-        if hasEmptyDisk(nodeState) { return false }
-        return hasLostEntries(nodeState) || refusalIfMemberOnOtherDisk(nodeState.identity) != nil
-            || tombstones[nodeState.identity.store] != nil
-            || nodeState.problems.contains(where: \.code.meansServerFailure)
-    }
-
     /// Rule 1.7: whether a member of the group runs on a disk that Muster has removed, on an engine
     /// whose servers add themselves as voters when they start.
     package func hasRejoinedWithRemovedDisk(_ node: NodeID, to group: GroupID) -> Bool {
-        guard !allocation.movesReplicasIndividually,
+        guard !isPlaced,
             let store = nodes.look(node, { $0.identity.store }),
             tombstones[store] != nil, groups[group]?.member(node)?.isOn(store) ?? true
         else { return false }

@@ -23,8 +23,7 @@ extension ClusterState {
     /// group lists its copy as lagging.
     package func protectedGroupsAwaitServerStart(on node: NodeID) -> Bool {
         let isUnstarted = nodes.look(node) { nodeState in
-            if nodeState.hasData { return false }
-            return nodeState.problems.contains { $0.code == .serverDown }
+            !nodeState.content.hasData && nodeState.serverFailure?.isStopped == true
         }
         guard isUnstarted == true, isMember(node), !isInAnyGroup(node), changes[node] == nil
         else { return false }
@@ -52,7 +51,7 @@ extension ClusterState {
                 reports.append(
                     (
                         nodeState.identity.node,
-                        nodeState.liveness == .down || isStopped(copy nodeState), each
+                        nodeState.agent == .down || isStopped(copy nodeState), each
                     ))
             }
         }

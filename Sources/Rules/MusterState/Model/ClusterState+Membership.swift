@@ -48,7 +48,7 @@ extension ClusterState {
         guard let owner = nodeWithChange(involving: node) else { return nil }
         guard owner != node, let change = changes[owner], change.isStalled,
             let nodeState = nodes[node],
-            nodeState.liveness == .down || mustRejoinAsNewMember(nodeState)
+            nodeState.agent == .down || disk(of: nodeState).needsRejoin
         else { return owner }
         return nil
     }
@@ -90,7 +90,7 @@ extension ClusterState {
     /// The number of voters that a group should have: its target size, but at least the policy's
     /// minimum.
     package func votersWanted(in group: GroupID) -> Int {
-        if allocation.movesReplicasIndividually { return replicas(of: group) }
+        if isPlaced { return replicas(of: group) }
         return max(Int(groups[group]?.desired ?? 0), Int(policy?.votersMin ?? 0))
     }
 
@@ -100,7 +100,7 @@ extension ClusterState {
         var desired = Int(groups[group]?.desired ?? 0)
         // With replica placement, a group may not have reached its target size yet. In that case,
         // compute the minimum from its present number of voters.
-        if !allocation.derivesTargetSizeFromMembers {
+        if isPlaced {
             desired = min(replicas(of: group), groups[group]?.voters.count ?? 0)
         }
         let wanted = Int(policy?.votersMin ?? 0)

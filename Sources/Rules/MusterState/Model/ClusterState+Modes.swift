@@ -40,3 +40,11 @@ extension Policy {
         [join, promotion, removal, replacement].allSatisfy { $0 == .observe }
     }
 }
+
+extension Policy {
+    /// Whether automation removes or replaces silent nodes. Otherwise it only reports or proposes
+    /// this.
+    package var removesSilentNodes: Bool {
+        removal == .act || replacement == .act && membership == .raft
+    }
+}

@@ -29,7 +29,7 @@ extension ClusterState {
         let isSettled =
             (isAdmittedWithNewDisk || isMemberWithCurrentDisk(nodeState.identity))
             && refusalIfMemberOnOtherDisk(nodeState.identity) == nil
-            && !nodeState.leaving && !mustRejoinAsNewMember(nodeState)
+            && !nodeState.leaving && !disk(of: nodeState).needsRejoin
         return isSettled ? nil : refused
     }
 
@@ -41,7 +41,7 @@ extension ClusterState {
     package func refusalIfWrongData(of node: NodeID) -> Refusal? {
         guard let nodeState = nodes[node], !nodeState.blank else { return nil }
         guard isMember(node) else {
-            guard nodeState.liveness == .up, DataAdoption(self).hasNoGroupsAndNoLiveData else {
+            guard nodeState.agent.isHeard, DataAdoption(self).hasNoGroupsAndNoLiveData else {
                 return nil
             }
             let mayNodeWithDataReturn = nodes.hasValue {
@@ -52,7 +52,7 @@ extension ClusterState {
         if let foreign = refusalIfForeignData(nodeState) { return foreign }
         if DeliberateBug.problemOutlivesCause.isOn { return nodeState.refused }
         let isReplacing =
-            !allocation.replacesLostDisksInPlace
+            isPlaced
             || changes[node]?.newcomer?.store == nodeState.identity.store
         return isReplacing ? nil : refusalIfMemberOnOtherDisk(nodeState.identity)
     }
@@ -60,7 +60,7 @@ extension ClusterState {
     /// Whether the node is running again after its disk was removed or replaced, and needs an
     /// operator's request to rejoin.
     package func needsRequestToRejoin(_ node: NodeID) -> Bool {
-        guard let nodeState = nodes[node], !nodeState.isAgentAway,
+        guard let nodeState = nodes[node], nodeState.agent == .works,
             !nodeState.leaving,
             !isMember(node), nodeWithChange(blocking: node) == nil,
             let last = newestTombstone(of: node)

@@ -60,7 +60,7 @@ extension ClusterState {
         let hasClusterData = nodes.look(who.node) {
             // A server that has only run by itself has data too. Its start makes it join the others.
             let hasOnlyRunAlone = engine != nil && $0.engine == nil && $0.groups.isEmpty
-            return $0.identity.store == who.store && $0.hasData && !hasOnlyRunAlone
+            return $0.identity.store == who.store && $0.content.hasData && !hasOnlyRunAlone
         }
         return hasClusterData == true
             || seats.all.contains {

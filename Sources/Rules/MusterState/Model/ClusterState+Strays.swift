@@ -24,8 +24,7 @@ extension ClusterState {
             guard let nodeState = nodes[voter],
                 !stray.configuration.members.contains(where: { $0.node == voter })
             else { return false }
-            return nodeState.liveness == .up && nodeState.regressed == nil
-                && group.has(voter, on: nodeState.identity.store)
+            return nodeState.agent.isHeard && group.member(voter).map(nodeState.hasData) == true
                 && refusalIfForeignData(nodeState) == nil
         }
         return intact.count >= Proof.quorum(of: group.voters.count) ? intact : []

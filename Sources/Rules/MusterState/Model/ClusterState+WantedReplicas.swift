@@ -3,6 +3,13 @@ package import MusterModel
 // How many replicas each group should have, and which nodes may keep theirs.
 
 extension ClusterState {
+    /// Whether each group has its replicas on only some of the nodes. Otherwise every node is in
+    /// every group.
+    ///
+    /// With placement, the policy sets the size of a group, and moves undo changes by hand. A node stays a
+    /// member while it has no replica. Rules that plan changes ask the `AllocationStrategy` instead.
+    package var isPlaced: Bool { replicas > 0 }
+
     /// The wanted number of replicas of a group, in a cluster that places replicas.
     ///
     /// The engine's setting for the group overrides the policy's number, up to `votersMax`. If that

@@ -33,7 +33,7 @@ package struct DataAdoption {
     }
 
     private var hasLiveNodeWithCurrentData: Bool {
-        cluster.nodes.hasValue { $0.engine == cluster.engine && $0.liveness == .up }
+        cluster.nodes.hasValue { $0.engine == cluster.engine && $0.agent.isHeard }
     }
 
     /// Whether the cluster has accepted other data, and some group has not been reported since.
@@ -54,7 +54,7 @@ package struct DataAdoption {
     package func wasExcludedByAdoption(_ nodeState: NodeState) -> Bool {
         guard let engineSince = cluster.engineSince,
             let tombstone = cluster.tombstones[nodeState.identity.store],
-            !nodeState.blank || !nodeState.groups.isEmpty
+            nodeState.content != .nothing
         else { return false }
         return tombstone.reason == .external && tombstone.at >= engineSince
             && (nodeState.engine.map { $0 != cluster.engine } ?? (nodeState.started < engineSince))

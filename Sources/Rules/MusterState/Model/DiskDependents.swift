@@ -56,17 +56,14 @@ package struct DiskDependents {
     private var unreliableNodes: SortedMap<NodeID, Bool> {
         var nodeIDs = SortedMap<NodeID, Bool>()
         for (node, nodeState) in cluster.nodes {
-            let isBroken =
-                nodeState.liveness == .down
-                || nodeState.problems.contains(where: \.code.meansServerFailure)
+            let isBroken = nodeState.agent == .down || nodeState.serverFailure != nil
             let hasWrongData =
-                nodeState.regressed != nil || !nodeState.strays.isEmpty
-                || cluster.refusalIfForeignData(nodeState) != nil
+                switch cluster.disk(of: nodeState) {
+                case .lost, .lostEntries, .shortLog, .other, .foreign: true
+                // A removed disk votes for as long as it is a member.
+                case .removed, .empty, .works: !nodeState.strays.isEmpty
+                }
             if isBroken || hasWrongData { nodeIDs[node] = true }
-        }
-        for member in cluster.groups.values.flatMap({ $0.configuration?.members ?? [] })
-        where cluster.nodes.look(member.node, { !member.isOn($0.identity.store) }) == true {
-            nodeIDs[member.node] = true
         }
         return nodeIDs
     }

@@ -23,6 +23,8 @@ package struct GroupHealth: Hashable, Sendable {
     /// In a group that has lost its quorum: the voters that had lost log entries and have since
     /// caught up. An operator can let them count again.
     package var recoveredVoters: [NodeID]
+    /// Whether the voters that are known to have failed leave no majority. Silent voters do not count.
+    package var hasFailedMajority = false
 
     package init(
         voters: [NodeID], healthy: [NodeID], majoritySize: Int, lastReportTime: Timestamp?,

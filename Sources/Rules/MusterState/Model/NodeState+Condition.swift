@@ -1,24 +1,12 @@
 package import MusterModel
 
 extension NodeState {
-    /// Whether the node's agent is silent or has announced its stop, so that no report will come.
-    package var isAgentAway: Bool { liveness != .up || stopAnnounced }
-
-    /// Whether the node has data. A node that was announced as blank may have got some since.
-    package var hasData: Bool { !blank || groups.contains { $0.applied != nil } }
-
     /// Whether the node's agent reports a problem that makes it unfit for new replicas. The servers
     /// of a node without data may not have been started yet, so only a lack of space counts there.
     package var reportsTrouble: Bool {
         problems.contains {
-            $0.code == .diskFull || $0.code == .noSpace || $0.code.isTrouble && hasData
+            $0.code == .diskFull || $0.code == .noSpace || $0.code.isTrouble && content.hasData
         }
-    }
-
-    /// Whether the node's server has failed, but only in ways that leave its members voting.
-    package var hasPartialFailure: Bool {
-        problems.contains(where: \.keepsVoting)
-            && problems.allSatisfy { $0.keepsVoting || !$0.code.meansServerFailure }
     }
 
     /// Why the engine's member list has a wrong address for this node; nil if the agent reports no

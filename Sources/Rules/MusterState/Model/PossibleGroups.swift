@@ -12,11 +12,11 @@ package struct PossibleGroups {
 
     package init(of node: NodeID, in cluster: ClusterState) {
         self.cluster = cluster
-        guard let nodeState = cluster.nodes[node], nodeState.isAgentAway else {
+        guard let nodeState = cluster.nodes[node], nodeState.agent != .works else {
             all = cluster.nodes[node]?.groups.map(\.group) ?? []
             return
         }
-        let witnesses = [nodeState] + cluster.nodes.values.filter { !$0.isAgentAway }
+        let witnesses = [nodeState] + cluster.nodes.values.filter { $0.agent == .works }
         let listed = witnesses.flatMap { $0.groups.map(\.group) }.sorted()
         all = listed.indices.filter { $0 == 0 || listed[$0] != listed[$0 - 1] }.map { listed[$0] }
     }

@@ -17,7 +17,7 @@ extension SortedMap where Key == NodeID, Value == NodeState {
     /// Whether the node is up, has no pending removal, and is known by this identity.
     package func isUp(_ identity: NodeIdentity) -> Bool {
         guard let nodeState = self[identity.node] else { return false }
-        return nodeState.liveness == .up && nodeState.removal == nil
+        return nodeState.agent.isHeard && nodeState.removal == nil
             && nodeState.identity == identity
     }
 

@@ -8,7 +8,7 @@ extension ClusterState {
     package var hasLegacySteps: Bool {
         guard seats.all.isEmpty else { return false }
         if changes.hasValue({ !$0.oldSteps.isEmpty }) { return true }
-        return allocation.movesReplicasIndividually
+        return isPlaced
             && moves.contains { !$0.change.oldSteps.isEmpty }
     }
 
