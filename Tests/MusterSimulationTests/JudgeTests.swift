@@ -38,6 +38,24 @@ struct JudgeTests {
         await expectBreach(of: .stopsKeepQuorums) { try stage.permitStop(of: 1) }
     }
 
+    @Test func `a dead server that is said to work is a breach`() async throws {
+        var stage = try await settled(voters: 3)
+        let earlier = stage
+        stage.crash(2)
+        try await stage.pass(seconds: 15)
+        await expectBreach(of: .diagnosesHaveEvidence) { try stage.repeatStatus(of: earlier) }
+    }
+
+    @Test func `a working group that is called lost is a breach`() async throws {
+        var stage = try await settled(voters: 3)
+        for node in [1, 2] { stage.stopServer(node) }
+        try await stage.pass(seconds: 10)
+        let earlier = stage
+        for node in [1, 2] { stage.startServer(node) }
+        try await stage.pass(seconds: 20)
+        await expectBreach(of: .diagnosesHaveEvidence) { try stage.repeatStatus(of: earlier) }
+    }
+
     @Test func `a permit that is missing without a cause is a breach`() async throws {
         var stage = try await settled(voters: 3)
         // No time passes, so the journal lacks the permit.

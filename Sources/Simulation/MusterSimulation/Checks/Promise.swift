@@ -82,6 +82,10 @@ package enum Promise: String, CaseIterable, Sendable {
     case wellMeansWell = "WellMeansWell"
     /// `muster status` prints no problem that the world does not have, also after agents and managers have restarted.
     case problemsHaveCauses = "ProblemsHaveCauses"
+    /// No group is called lost that has kept a majority, and no server is said to work that has been dead for a lease.
+    case diagnosesHaveEvidence = "DiagnosesHaveEvidence"
+    /// A manager evaluates each node for which the rules would start a change.
+    case noChangeIsOverlooked = "NoChangeIsOverlooked"
     /// After one lasting fault, `muster status` has one finding that is a problem, and it names the faulty node.
     case oneFaultIsOneFinding = "OneFaultIsOneFinding"
     /// When automation ends a change, a move or a proposal, it records a cause that is true.

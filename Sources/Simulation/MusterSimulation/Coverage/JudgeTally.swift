@@ -2,7 +2,8 @@
 package struct JudgeTally: Sendable {
     /// The kinds of cases.
     package enum Subject: String, CaseIterable, Sendable {
-        case beliefs, changes, convergence, endings, lastCopies, permits, refills, repairs, stops
+        case beliefs, changes, convergence, diagnoses, endings, lastCopies, permits, refills,
+            repairs, stops
     }
 
     private var judged: [Subject: Int] = [:]

@@ -42,6 +42,12 @@ package struct StagedWorld {
     /// Switches the machine off, with its server and its agent.
     package mutating func crash(_ node: Int) { world.powerOff(node) }
 
+    /// Stops the node's server, and leaves its agent running.
+    package mutating func stopServer(_ node: Int) { world.haltServers(node) }
+
+    /// Starts that server again.
+    package mutating func startServer(_ node: Int) { world.restartServers(node) }
+
     /// Switches the machine on again, with the same disk.
     package mutating func start(_ node: Int) { world.startNode(node) }
 
@@ -114,6 +120,12 @@ package struct StagedWorld {
     package mutating func finishRemoval(of node: Int) throws {
         let judge = RefillJudge(world: world)
         try world.demand(judge.judgements(ofFinishedRemoval: identity(node).node), about: .refills)
+    }
+
+    /// `muster status` still says what it said at an earlier time.
+    package mutating func repeatStatus(of earlier: StagedWorld) throws {
+        let judge = DiagnosisJudge(world: world, diagnosed: earlier.world)
+        try world.demand(judge.judgements, about: .diagnoses)
     }
 
     /// The node's disk belongs to a stray cluster, but nothing keeps Muster from believing it.

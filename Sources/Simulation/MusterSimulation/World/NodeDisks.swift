@@ -62,8 +62,11 @@ extension World {
 
     func image(of index: Int) -> NodeDisks.Image {
         let node = nodes[index]
+        var servers = node.servers
+        // A machine that boots from the image starts the servers that somebody had only stopped.
+        for group in node.stopped { servers.update(group) { $0.isRunning = true } }
         return NodeDisks.Image(
-            identity: node.identity, servers: node.servers,
+            identity: node.identity, servers: servers,
             journal: Array(node.journal.prefix(node.durable)))
     }
 

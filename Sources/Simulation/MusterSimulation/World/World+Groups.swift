@@ -89,6 +89,7 @@ extension World: SimulatedEngine {
         stepStreams(after: elapsed)
         add(.raft, in: .milliseconds(250))
         try judgeRepair()
+        try judgeDiagnosis()
     }
 
     // MARK: What is seen

@@ -32,6 +32,30 @@ extension World {
         return nil
     }
 
+    /// A node for which `ChangeTriggers` would start a change, although the cheap check of a manager skips it.
+    var overlookedChange: Breach? {
+        let (subjects, heard) = (state.subjectsToEvaluate(afterReportOf: nil), heard)
+        for node in state.nodes.keys where !subjects.contains(.change(node)) {
+            let wake = Input(
+                cluster: state.id, source: .dryRun, content: .wake(.change(node)), correlation: "")
+            for case .change(.started(let change, _)) in state.decide(
+                wake, evidence: heard, at: max(logNow, state.at))
+            {
+                return Breach(.noChangeIsOverlooked, "\(node) needs a \(change.kind)")
+            }
+        }
+        return nil
+    }
+
+    /// Called at each step of the groups.
+    mutating func judgeDiagnosis() throws {
+        var memory = diagnosisMemory
+        memory.note(self)
+        diagnosisMemory = memory
+        guard state.policy != nil, step.isMultiple(of: 4) else { return }
+        try demand(DiagnosisJudge(world: self, diagnosed: self).judgements, about: .diagnoses)
+    }
+
     /// Restarts the managers and the agents of all members, once. That must change no answer.
     ///
     /// - Returns: false if it was done before.

@@ -86,9 +86,17 @@ extension World {
     /// Judges the end of a requested removal or replacement.
     mutating func judgeCopies(after event: Event, before: ClusterState) {
         copyJudge.note(event)
-        guard case .node(.removed(let node, let store, _)) = event, before.tombstones[store] == nil,
-            before.changes[node]?.requests.isEmpty == false
+        guard let node = event.subject.node, let change = before.changes[node],
+            !change.requests.isEmpty
         else { return }
+        switch event {
+        // A replacement that clears the disk records its removal halfway, and ends when the node has joined again.
+        case .node(.removed(_, let store, _))
+        where before.tombstones[store] == nil && !change.rejoinsAfterClearingDisk: break
+        case .node(.joined) where change.kind == .replace && before.tombstones[change.store] != nil:
+            break
+        default: return
+        }
         let judgements = RefillJudge(world: self).judgements(ofFinishedRemoval: node)
         demandOfNewestDecision(judgements, about: .refills)
     }

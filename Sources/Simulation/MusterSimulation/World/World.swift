@@ -91,6 +91,7 @@ package struct World {
     var outages = Outages()
     var streams = SimulatedStreams()
     var copyJudge = CopyJudge()
+    var diagnosisMemory = DiagnosisJudge.Memory()
     /// The policy that people want.
     private(set) var wantedPolicy = PolicyPatch()
     var settledSince: Timestamp?
@@ -259,7 +260,7 @@ package struct World {
             try demand(breach ?? condition?(coverage))
             if step % 200 == 0 {
                 try compareStates()
-                try demand(deadlock)
+                try demand(deadlock ?? overlookedChange)
             }
         }
     }

@@ -1,0 +1,98 @@
+internal import MusterCore
+internal import MusterFleet
+internal import MusterModel
+internal import MusterSafety
+internal import MusterState
+internal import MusterViews
+
+/// Does `muster status` call a working group lost, or say of a dead server that it works?
+struct DiagnosisJudge {
+    /// When things really were otherwise for the last time.
+    struct Memory {
+        fileprivate var lastWithoutMajority: [GroupID: Timestamp] = [:]
+        fileprivate var deletions: [GroupID: Int] = [:]
+        fileprivate var lastRunning: [NodeID: Timestamp] = [:]
+        fileprivate var lastWithLateReports = World.dawn
+
+        /// Called at each step of the groups.
+        mutating func note(_ world: World) {
+            for (id, model) in world.groups {
+                let running = world.running(id)
+                let voters = model.members.count { node, seat in
+                    seat.role == .voter && running[node]?.store == seat.store
+                }
+                let isNew = deletions[id] != world.histories.deletions[id]
+                deletions[id] = world.histories.deletions[id]
+                if model.leader == nil || voters < model.quorum || isNew {
+                    lastWithoutMajority[id] = world.now
+                }
+            }
+            for machine in world.nodes
+            where machine.isUp && machine.servers.hasValue({ $0.isRunning }) {
+                lastRunning[machine.identity.node] = world.now
+            }
+            let isAnyCut = world.nodes.contains {
+                max($0.agentCutUntil, $0.pausedUntil) > world.now
+            }
+            if isAnyCut || world.logAwayUntil > world.now || world.leadersLateUntil > world.now {
+                lastWithLateReports = world.now
+            }
+        }
+    }
+
+    private let world: World
+    private let inspection: ClusterInspection
+    /// How far the newest report that a manager has read lies back.
+    private let lateness: Duration
+
+    /// - Parameter diagnosed: the world whose status is judged. Only a test gives an earlier one.
+    init(world: World, diagnosed: World) {
+        self.world = world
+        let (state, heard, now) = (diagnosed.state, diagnosed.heard, diagnosed.logNow)
+        let moment = ClusterSnapshot(state, heard, now: now).healthTime
+        inspection = state.inspection(evidence: heard, at: moment)
+        lateness = now - (heard.newest?.appended ?? .zero)
+    }
+
+    private var lease: Duration { world.state.lease }
+
+    var judgements: [Judgement] {
+        world.state.groups.keys.compactMap(judgement(ofGroup:))
+            + world.state.nodes.values.compactMap(judgement(ofNode:))
+    }
+
+    /// Nil unless the group is called lost.
+    private func judgement(ofGroup group: GroupID) -> Judgement? {
+        let health = inspection.health(of: group)
+        guard health.condition == .lost, world.groups[group] != nil else { return nil }
+        if world.diagnosisMemory.deletions[group] != world.histories.deletions[group] {
+            return .excused(.groupRecreated)
+        }
+        // The end of a real outage takes this long to replace all reports about it.
+        let lastOutage = world.diagnosisMemory.lastWithoutMajority[group] ?? World.dawn
+        if world.now - lastOutage <= lease * Policy.downLeases { return .kept }
+        let hasLostDisks = health.refusalIfReportIsUnusable?.code == .quorumLost
+        return Judgement(
+            Breach(.diagnosesHaveEvidence, "\(group) is called lost, and has kept its majority"),
+            unless: hasLostDisks ? .lostByFaults : excuse)
+    }
+
+    /// Nil unless the node's server is said to work.
+    private func judgement(ofNode nodeState: NodeState) -> Judgement? {
+        guard case .works = inspection.assessment(of: nodeState).server else { return nil }
+        let node = nodeState.identity.node
+        let dead = world.now - (world.diagnosisMemory.lastRunning[node] ?? World.dawn)
+        // Status answers for the time of the newest report, and a follower needs a moment to miss its leader.
+        if dead <= lease + min(lateness, lease) + .seconds(1) { return .kept }
+        let wereReportsDelayed = world.now - world.diagnosisMemory.lastWithLateReports <= lease
+        return Judgement(
+            Breach(.diagnosesHaveEvidence, "\(node) is said to work, and is dead for \(dead)"),
+            unless: excuse ?? (wereReportsDelayed ? .reportsInterrupted : nil))
+    }
+
+    private var excuse: Excuse? {
+        if world.options.liars != nil || !world.strayed.isEmpty { return .falseReports }
+        if world.hasLogClockGoneBack { return .reportsOutOfOrder }
+        return lateness > lease ? .reportsInterrupted : nil
+    }
+}
