@@ -289,12 +289,17 @@ func settings(_ name: String) -> [SwiftSetting] {
 func isForTests() -> Bool { Context.environment["MUSTER_OPTIMIZED"] != nil }
 
 /// `scripts/build` leaves out what only `scripts/test --all` needs, unless it gets that option too.
+/// Plain `swift test` leaves out the suites that would take hours without optimization.
 func isBuilt(_ target: Target) -> Bool {
-    let rare = [
-        "CBareKafka", "MusterBenchmarks", "muster-benchmarks", "BenchmarkTests", "MusterFuzzing",
-        "muster-fuzz", "MusterSimulationTests",
+    let slowSuites = ["BenchmarkTests", "MusterSimulationTests"]
+    let rareTools = [
+        "CBareKafka", "MusterBenchmarks", "muster-benchmarks", "MusterFuzzing", "muster-fuzz",
     ]
-    return Context.environment["MUSTER_OPTIMIZED"] != "usual" || !rare.contains(target.name)
+    return switch Context.environment["MUSTER_OPTIMIZED"] {
+    case "all": true
+    case "usual": !(slowSuites + rareTools).contains(target.name)
+    default: Context.environment["MUSTER_LONG"] != nil || !slowSuites.contains(target.name)
+    }
 }
 
 func linking() -> [LinkerSetting] { isForTests() ? [.unsafeFlags(["-use-ld=lld"])] : [] }

@@ -1,10 +1,11 @@
 import Foundation
 import MusterHTTP
 import MusterTesting
+import MusterTools
 import Testing
 
 /// The demonstration `muster dev`, and queries about the log that it writes.
-@Suite(.timeLimit(.minutes(30)))
+@Suite(.enabled(if: Sweeps.areWanted), .timeLimit(.minutes(30)))
 struct DevTests {
     @Test(arguments: SceneLog.all)
     func `dev shows a removal and a cancelled removal, and queries explain its journal`(

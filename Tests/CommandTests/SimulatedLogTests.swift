@@ -1,8 +1,9 @@
 import Foundation
+import MusterTools
 import Testing
 
 /// The history commands on logs of the simulator, which contain the effects of many faults.
-@Suite(.timeLimit(.minutes(30)))
+@Suite(.enabled(if: Sweeps.areWanted), .timeLimit(.minutes(30)))
 struct SimulatedLogTests {
     @Test(arguments: [3, 8, 13, 21, 34, 55] as [UInt64])
     func `a back-test with the recorded policy finds no differences`(seed: UInt64) async throws {

@@ -1,8 +1,9 @@
 import Foundation
+import MusterTools
 import Testing
 
 /// The progress of a long run of `simulate`, and its results after a signal.
-@Suite(.timeLimit(.minutes(30)))
+@Suite(.enabled(if: Sweeps.areWanted), .timeLimit(.minutes(30)))
 struct SimulatingTests {
     @Test func `after SIGTERM, simulate prints the results of the finished schedules`() async throws
     {

@@ -5,11 +5,13 @@ import MusterModel
 import MusterReleases
 import MusterSQLite
 import MusterState
+import MusterTools
 import Testing
 
 /// Continues the changes that released versions decided in the scenario scripts, from the state
 /// after each decision.
-@Suite struct ContinuedChangesTests {
+@Suite(.enabled(if: Sweeps.areWanted))
+struct ContinuedChangesTests {
     /// `MUSTER_LONG` continues from every decision. Otherwise one decision in 32 is used.
     private static let step =
         ProcessInfo.processInfo.environment["MUSTER_LONG"] == "1" ? 1 : 32

@@ -3,11 +3,13 @@ import MusterCore
 import MusterModel
 import MusterReleases
 import MusterState
+import MusterTools
 import MusterViews
 import Testing
 
 /// Follows every command that the program prints in the situations of the scenario scripts.
-@Suite(.timeLimit(.minutes(30))) struct PrintedAdviceTests {
+@Suite(.enabled(if: Sweeps.areWanted), .timeLimit(.minutes(30)))
+struct PrintedAdviceTests {
     @Test func `each request that Muster advises is accepted where it is printed, and helps`()
         async throws
     {

@@ -4,13 +4,15 @@ import MusterLog
 import MusterModel
 import MusterSQLite
 import MusterTesting
+import MusterTools
 import Testing
 
 /// Writes the decisions of scripts like a manager, and reads them with the normal journal reader.
 ///
 /// `MUSTER_FREEZE_SCRIPTS=FILE` writes a log into that file, with the version
 /// `MUSTER_FREEZE_VERSION`. It contains only scripts with events that shorter scripts do not reach.
-@Suite struct ScriptJournalTests {
+@Suite(.enabled(if: Sweeps.areWanted))
+struct ScriptJournalTests {
     @Test func `readers of the journal find the final states of the scripts`() async throws {
         var journal = ScriptJournal(
             version: Self.environment["MUSTER_FREEZE_VERSION"] ?? "script", at: Self.start)

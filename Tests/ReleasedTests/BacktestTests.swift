@@ -1,9 +1,11 @@
 import Foundation
 import MusterReleases
+import MusterTools
 import Testing
 
 /// Back-tests of released logs with their own policy. They must repeat the recorded decisions.
-@Suite(.timeLimit(.minutes(30))) struct BacktestTests {
+@Suite(.enabled(if: Sweeps.areWanted), .timeLimit(.minutes(30)))
+struct BacktestTests {
     @Test(arguments: FrozenRelease.logs)
     func `a back-test with the recorded policy finds no difference`(_ log: FrozenLog) async throws {
         try await log.withCopy { program in

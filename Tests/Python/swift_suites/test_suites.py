@@ -42,7 +42,7 @@ def target(name: str):
 
 @pytest.mark.parametrize("name", [target(name) for name in TARGETS])
 def test_target(run, name):
-    run(f"^{name}[.]", skip=f"{STORY}|{SWEEPS}", MUSTER_TEST_FROZEN="newest")
+    run(f"^{name}[.]", skip=f"{STORY}|{SWEEPS}")
 
 
 @pytest.mark.step("earlier-releases", "ci")
@@ -61,7 +61,7 @@ def test_the_story_of_the_demo(run):
 @pytest.mark.reads("Tests/MusterScenarioTests/*", "Tests/ReleasedTests/*", "Tests/CommandTests/*")
 @pytest.mark.long
 def test_the_sweeps(run):
-    run(SWEEPS)
+    run(SWEEPS, MUSTER_TEST_SWEEPS="1", MUSTER_TEST_FROZEN="all")
 
 
 @pytest.mark.step("kafka-contract", "kafka")
@@ -78,6 +78,6 @@ def test_the_log_on_kafka(run):
 def test_the_commands_on_kafka(run):
     if "MUSTER_LONG" in os.environ:
         # Each scene that can run on both logs does so.
-        run("^CommandTests[.]")
+        run("^CommandTests[.]", MUSTER_TEST_SWEEPS="1")
     else:
         run(COMMANDS_ON_KAFKA, MUSTER_TEST_LOG="kafka")

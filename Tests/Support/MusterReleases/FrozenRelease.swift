@@ -11,12 +11,12 @@ package struct FrozenRelease: Sendable {
     package static let home = URL(filePath: #filePath).deletingLastPathComponent()
         .deletingLastPathComponent().deletingLastPathComponent().appending(path: "Released")
 
-    /// The releases to test, oldest first: all, unless `MUSTER_TEST_FROZEN` chooses some.
+    /// The releases to test, oldest first: the newest, unless `MUSTER_TEST_FROZEN` chooses others.
     package static let all: [FrozenRelease] =
         switch ProcessInfo.processInfo.environment["MUSTER_TEST_FROZEN"] {
-        case "newest": stored.suffix(1)
+        case "all": stored
         case "earlier": stored.dropLast()
-        default: stored
+        default: stored.suffix(1)
         }
 
     private static let stored: [FrozenRelease] = {
