@@ -10,9 +10,12 @@ struct DiagnosisJudge {
     /// When things really were otherwise for the last time.
     struct Memory {
         fileprivate var lastWithoutMajority: [GroupID: Timestamp] = [:]
-        fileprivate var deletions: [GroupID: Int] = [:]
         fileprivate var lastRunning: [NodeID: Timestamp] = [:]
-        fileprivate var lastWithLateReports = World.dawn
+        /// When a fault last appended an old report as if it were new.
+        fileprivate var lastRepetition: Timestamp?
+        private var repetitions = 0
+        /// When an append of an agent last failed. Its report may reach the log later, and looks new then.
+        var lastFailedAppend: Timestamp?
 
         /// Called at each step of the groups.
         mutating func note(_ world: World) {
@@ -21,9 +24,7 @@ struct DiagnosisJudge {
                 let voters = model.members.count { node, seat in
                     seat.role == .voter && running[node]?.store == seat.store
                 }
-                let isNew = deletions[id] != world.histories.deletions[id]
-                deletions[id] = world.histories.deletions[id]
-                if model.leader == nil || voters < model.quorum || isNew {
+                if model.leader == nil || voters < model.quorum {
                     lastWithoutMajority[id] = world.now
                 }
             }
@@ -31,14 +32,16 @@ struct DiagnosisJudge {
             where machine.isUp && machine.servers.hasValue({ $0.isRunning }) {
                 lastRunning[machine.identity.node] = world.now
             }
-            let isAnyCut = world.nodes.contains {
-                max($0.agentCutUntil, $0.pausedUntil) > world.now
-            }
-            if isAnyCut || world.logAwayUntil > world.now || world.leadersLateUntil > world.now {
-                lastWithLateReports = world.now
+            let kinds: [WorldFault.Kind] = [.staleObservation, .duplicatedInput]
+            let count = kinds.reduce(0) { $0 + (world.coverage.faults[$1.rawValue] ?? 0) }
+            if count > repetitions || world.leadersLateUntil > world.now {
+                (repetitions, lastRepetition) = (count, world.now)
             }
         }
     }
+
+    /// How long after its failure an append, or its repetition, may reach the log.
+    private static let appendDelayMax = Duration.seconds(4)
 
     private let world: World
     private let inspection: ClusterInspection
@@ -65,12 +68,10 @@ struct DiagnosisJudge {
     private func judgement(ofGroup group: GroupID) -> Judgement? {
         let health = inspection.health(of: group)
         guard health.condition == .lost, world.groups[group] != nil else { return nil }
-        if world.diagnosisMemory.deletions[group] != world.histories.deletions[group] {
-            return .excused(.groupRecreated)
-        }
         // The end of a real outage takes this long to replace all reports about it.
         let lastOutage = world.diagnosisMemory.lastWithoutMajority[group] ?? World.dawn
         if world.now - lastOutage <= lease * Policy.downLeases { return .kept }
+        if world.histories.deletions[group] != nil { return .excused(.groupRecreated) }
         let hasLostDisks = health.refusalIfReportIsUnusable?.code == .quorumLost
         return Judgement(
             Breach(.diagnosesHaveEvidence, "\(group) is called lost, and has kept its majority"),
@@ -84,15 +85,18 @@ struct DiagnosisJudge {
         let dead = world.now - (world.diagnosisMemory.lastRunning[node] ?? World.dawn)
         // Status answers for the time of the newest report, and a follower needs a moment to miss its leader.
         if dead <= lease + min(lateness, lease) + .seconds(1) { return .kept }
-        let wereReportsDelayed = world.now - world.diagnosisMemory.lastWithLateReports <= lease
         return Judgement(
             Breach(.diagnosesHaveEvidence, "\(node) is said to work, and is dead for \(dead)"),
-            unless: excuse ?? (wereReportsDelayed ? .reportsInterrupted : nil))
+            unless: excuse)
     }
 
     private var excuse: Excuse? {
         if world.options.liars != nil || !world.strayed.isEmpty { return .falseReports }
-        if world.hasLogClockGoneBack { return .reportsOutOfOrder }
-        return lateness > lease ? .reportsInterrupted : nil
+        let isRepeated = world.diagnosisMemory.lastRepetition.map { world.now - $0 <= lease * 2 }
+        if world.hasLogClockGoneBack || isRepeated == true { return .reportsOutOfOrder }
+        let isDelayed = world.diagnosisMemory.lastFailedAppend.map {
+            world.now - $0 <= Self.appendDelayMax + lease
+        }
+        return lateness > lease || isDelayed == true ? .reportsInterrupted : nil
     }
 }

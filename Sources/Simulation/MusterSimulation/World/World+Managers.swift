@@ -242,6 +242,9 @@ extension World {
         let away = isAway(sender)
         if away || !isCalm && dice.happens(perMille: options.appendFaults) {
             let fate = away ? 0 : dice.pick(5)
+            if case .agent = sender, fate == 0 || fate == 2 {
+                diagnosisMemory.lastFailedAppend = now
+            }
             switch fate {
             case 0: break
             case 1: append(record)
