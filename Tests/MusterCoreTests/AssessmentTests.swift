@@ -71,6 +71,15 @@ struct AssessmentTests {
         #expect(inspection.health(of: group).condition == .unknown)
     }
 
+    @Test(arguments: [(NodeState.Liveness.up, GroupHealth.Condition.unknown), (.down, .lost)])
+    mutating func `one candidate shows a lost majority only if the other agents are gone`(
+        others: NodeState.Liveness, told: GroupHealth.Condition
+    ) throws {
+        for voter in [1, 2] { world.state.nodes[VotingGroup.name(voter)]?.liveness = others }
+        try hearOnly((0, .candidate, nil))
+        #expect(inspection.health(of: group).condition == told)
+    }
+
     @Test(arguments: [(6, true), (4, false)])
     mutating func `a contact is a witness only if it is recent with the age of its report`(
         tenthsOfLease: Int, isTooOld: Bool

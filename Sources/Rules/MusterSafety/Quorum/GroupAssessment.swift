@@ -31,10 +31,13 @@ package struct GroupAssessment {
             return isMajority(latest.view.confirmed ? votersThatMayFollow : following)
                 ? .unknown : condition
         }
+        let mayHaveLeader = group.voters.filter { !isStopped($0) && !hasNoLeader($0) }
+        // One candidate says nothing about a majority whose agents run, and have only not reported yet.
+        if isMajority(mayHaveLeader.filter { group.nodes[$0]?.agent.isHeard == true }) {
+            return .unknown
+        }
         // Too few servers are left for an election, and they have no leader.
-        let isLeaderless =
-            !isMajority(availability.votersSeenRunning)
-            && !isMajority(group.voters.filter { !isStopped($0) && !hasNoLeader($0) })
+        let isLeaderless = !isMajority(availability.votersSeenRunning) && !isMajority(mayHaveLeader)
         return isLeaderless ? .lost : condition
     }
 

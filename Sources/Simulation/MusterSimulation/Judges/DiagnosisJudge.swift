@@ -28,14 +28,19 @@ struct DiagnosisJudge {
                     lastWithoutMajority[id] = world.now
                 }
             }
-            for machine in world.nodes
-            where machine.isUp && machine.servers.hasValue({ $0.isRunning }) {
-                lastRunning[machine.identity.node] = world.now
-            }
+            noteServers(on: world.nodes, at: world.now)
             let kinds: [WorldFault.Kind] = [.staleObservation, .duplicatedInput]
             let count = kinds.reduce(0) { $0 + (world.coverage.faults[$1.rawValue] ?? 0) }
             if count > repetitions || world.leadersLateUntil > world.now {
                 (repetitions, lastRepetition) = (count, world.now)
+            }
+        }
+
+        /// Also called after each command, because a server may start and die between two steps.
+        mutating func noteServers(on machines: [SimulatedMachine], at now: Timestamp) {
+            for machine in machines where machine.isUp && machine.servers.hasValue({ $0.isRunning })
+            {
+                lastRunning[machine.identity.node] = now
             }
         }
     }

@@ -190,6 +190,7 @@ extension World: SimulatedEngine {
         if case .startMember = command.action, let group = command.group {
             nodes[index].joining[group] = command.store
         }
+        defer { diagnosisMemory.noteServers(on: nodes, at: now) }
         switch try begin(work) {
         case .ended(let outcome): end(work, index, outcome)
         case .copying(let copy):
