@@ -102,6 +102,16 @@ struct AssessmentTests {
         #expect(inspection.assessment(of: node).hasFailed == (liveness == .up))
     }
 
+    @Test(arguments: [false, true])
+    mutating func `the advice to replace a disk names a hook that is missing`(isMissing: Bool) {
+        let node = VotingGroup.name(1)
+        let missing = NodeProblem(
+            .hookMissing, kind: ProblemKind("hook"), about: ["startMember"], "no hook")
+        world.state.nodes[node]?.problems = isMissing ? [missing] : []
+        #expect(
+            world.state.adviceToReplaceDisk(of: node).purpose.contains("startMember") == isMissing)
+    }
+
     @Test func `a disk has one condition`() throws {
         let member = try #require(world.state.nodes[leader])
         let loss = Refusal.storeRegressed(in: group, leader, LogIndex(1), LogIndex(2))

@@ -69,14 +69,11 @@ package enum JoinObstacle: Sendable {
             node == change.node
             ? known.problems.first(where: \.preventsStart)
             : state.nodes.problemPreventingStart(of: node, insteadOf: change.node)
-        // Only the agent of a blank node checks the start. Other agents name their missing programs.
-        let missingHook = known.problems.first {
-            $0.code == .hookMissing && $0.isAbout("startMember")
-        }
         let wasRemoved = state.tombstones[known.identity.store] != nil
         let clearsDisk =
             wasRemoved || change.wipes || change.kind == .replace && node == change.node
-        return checked ?? (clearsDisk ? missingHook : nil)
+        // Only the agent of a blank node checks the start. Other agents name their missing programs.
+        return checked ?? (clearsDisk ? known.missingStartHook : nil)
     }
 
     /// A voter that a change is taking out is no obstacle.

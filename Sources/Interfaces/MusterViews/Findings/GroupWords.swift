@@ -193,11 +193,14 @@ struct GroupWords {
 
     /// Voters that Muster does not hear may still accept writes, so it names no command that overrides them.
     private var guideOnRecovery: Remedy {
-        let page =
-            group.text == "etcd" ? "etcd-recovery.md" : "operations-reference.md#a-lost-majority"
-        return Remedy(
-            stringLiteral: "if a majority is gone for good, follow the guide docs/guides/\(page)"
-        ).asLastResort
+        Remedy(stringLiteral: "if a majority is gone for good, follow the guide \(recoveryPage)")
+            .asLastResort
+    }
+
+    private var recoveryPage: String {
+        "docs/guides/"
+            + (group.text == "etcd"
+                ? "etcd-recovery.md" : "operations-reference.md#a-lost-majority")
     }
 
     /// Of several running voters, Muster names none: without a leader it cannot tell which has the newest data.
@@ -211,7 +214,7 @@ struct GroupWords {
             default: "find the member with the newest data, stop the others, force that member"
             }
         return Remedy(
-            "if disks are lost, take a backup, \(step) to go on alone with the tools of the engine"
+            "if disks are lost, read \(recoveryPage), take a backup, \(step) to go on alone with the tools of the engine"
                 + "\(example)\(restore), and then let Muster accept the recovered group with",
             CommandText(.adopt(node: nil), of: context.named)
         ).asLastResort

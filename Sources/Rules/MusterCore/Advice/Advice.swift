@@ -57,13 +57,17 @@ extension ClusterState {
     }
 
     /// The request that makes a node rejoin as a new member, with its disk cleared if necessary.
-    func adviceToReplaceDisk(of node: NodeID) -> Advice {
+    package func adviceToReplaceDisk(of node: NodeID) -> Advice {
         let isEmpty = if case .lost = disk(of: node) { true } else { false }
         let purpose =
             isEmpty
             ? "replace the lost disk of \(node.text)"
             : "set the data of \(node.text) aside and let it join again with the data of the others"
-        return Advice(.replace(node: node, with: node), to: purpose)
+        // Without the hook, the member would leave its groups and could not return.
+        let precondition =
+            nodes[node]?.missingStartHook == nil
+            ? "" : " after you have given its agent the hook startMember"
+        return Advice(.replace(node: node, with: node), to: purpose + precondition)
     }
 }
 

@@ -9,6 +9,11 @@ extension NodeState {
         }
     }
 
+    /// The agent's report that it has no program to start a member; nil if it makes none.
+    package var missingStartHook: NodeProblem? {
+        problems.first { $0.code == .hookMissing && $0.isAbout("startMember") }
+    }
+
     /// Why the engine's member list has a wrong address for this node; nil if the agent reports no
     /// address that Muster could correct.
     package var addressChange: NodeProblem.AddressChange? {
