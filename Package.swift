@@ -205,6 +205,7 @@ let suites = [
     tests("ReleasedTests", commands, ["MusterReleases"]),
     tests("MusterGuidesTests", ["MusterSQLite"]),
     tests("BenchmarkTests", ["MusterBenchmarks"]),
+    .testTarget(name: "TestMainAnchor", path: "Tests/Support/TestMainAnchor"),
 ]
 
 let package = Package(
@@ -292,13 +293,14 @@ func isForTests() -> Bool { Context.environment["MUSTER_OPTIMIZED"] != nil }
 /// Plain `swift test` leaves out the suites that would take hours without optimization.
 func isBuilt(_ target: Target) -> Bool {
     let slowSuites = ["BenchmarkTests", "MusterSimulationTests"]
+    let isSearch = Context.environment["MUSTER_LONG"] != nil
     let rareTools = [
         "CBareKafka", "MusterBenchmarks", "muster-benchmarks", "MusterFuzzing", "muster-fuzz",
     ]
     return switch Context.environment["MUSTER_OPTIMIZED"] {
     case "all": true
     case "usual": !(slowSuites + rareTools).contains(target.name)
-    default: Context.environment["MUSTER_LONG"] != nil || !slowSuites.contains(target.name)
+    default: isSearch || !(slowSuites + ["TestMainAnchor"]).contains(target.name)
     }
 }
 

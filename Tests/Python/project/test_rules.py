@@ -144,7 +144,7 @@ RULES = [
     ("modules use only what stands below them", lambda file: file.module and file.is_swift, imports,
      ("Sources/Logs/MusterLog/Sample.swift", "internal import MusterManager\n")),
     ("a file is named after a type",
-     lambda file: file.is_swift and file.name not in ("main.swift", "Package.swift", "Numbers.swift", "Report.swift",
+     lambda file: file.is_swift and file.name not in ("main.swift", "Package.swift", "XCTMain.swift", "Numbers.swift", "Report.swift",
                                                       "WireForm+Lists.swift", "WireWord+Core.swift", "TemporaryDirectory.swift",
                                                       "JSONReading.swift", "WireSamples.swift", "WireSamples+State.swift"), misnamed,
      ("Sources/Logs/MusterLog/Sample.swift", "struct Other {}\n")),
