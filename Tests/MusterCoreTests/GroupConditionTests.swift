@@ -63,7 +63,7 @@ struct GroupConditionTests {
     @Test(
         arguments: [
             ([:], .unknown), ([1: .follower], .unknown), ([1: .stopped], .unknown),
-            ([1: .follower, 2: .stopped], .unknown), ([0: .candidate], .lost),
+            ([1: .follower, 2: .stopped], .unknown), ([0: .candidate], .unknown),
             ([1: .stopped, 2: .stopped], .lost), ([0: .candidate, 1: .candidate], .lost),
             ([0: .candidate, 1: .follower], .unknown),
         ] as [([Int: ServerState], GroupHealth.Condition)])
