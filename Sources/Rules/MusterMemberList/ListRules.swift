@@ -75,6 +75,7 @@ package struct ListRules: ListComponent {
         if policy.expectsHeartbeats || decision.node.liveness == .suspect {
             switch NodeLiveness(situation).transition(of: decision.node) {
             case .none: break
+            case .returned where hasOnlyTrailingHeartbeats(decision.node): break
             case .fellSilent(let events), .returned(let events), .removalScheduled(let events):
                 for event in events.all { decision.record(event) }
                 if decision.node.liveness == .down { decision.endWorkOfAbsentNode() }
@@ -82,6 +83,12 @@ package struct ListRules: ListComponent {
             }
         }
         joins.advance(&decision)
+    }
+
+    /// Rule 10.5: the last heartbeat of a process can reach the log after its `nodeDown`, which is in another topic.
+    private func hasOnlyTrailingHeartbeats(_ node: NodeState) -> Bool {
+        node.liveness == .down
+            && node.lastHeard(evidence) - node.livenessSince < policy.heartbeatInterval
     }
 
     private var eventsOfPeriodicChecks: [Event] {

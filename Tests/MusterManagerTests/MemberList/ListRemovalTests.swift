@@ -126,6 +126,18 @@ import Testing
         try world.verify()
     }
 
+    @Test func `the last heartbeat of a stopped node does not make it a source again`() async throws
+    {
+        var world = try await ListWorld(members: ["n1"]) { $0.liveness = .heartbeats }
+        try await world.send(.nodeDown, "n1")
+        try await world.wait(1, beating: "n1")
+        try await world.send(.nodeUp, "n2")
+        try await world.wait(20, beating: "n2")
+        #expect(world.source(of: "n2") == nil)
+        try await world.wait(5, beating: "n1", "n2")
+        #expect(world.source(of: "n2") == "n1")
+    }
+
     @Test func `dead workers do not suspend the removals of a Raft cluster in the same log`()
         async throws
     {

@@ -64,7 +64,7 @@ struct ListWorld {
 
     /// Lets time pass, while these nodes send heartbeats.
     mutating func wait(_ seconds: Int, beating names: String...) async throws {
-        let step = names.isEmpty ? seconds : 5
+        let step = names.isEmpty ? seconds : min(seconds, 5)
         for _ in 0..<seconds / step {
             manager.now = manager.now + .seconds(step)
             for name in names {
