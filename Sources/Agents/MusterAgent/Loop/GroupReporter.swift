@@ -32,7 +32,9 @@ package struct GroupReporter: Sendable {
             acknowledged = SortedMap()
         }
         var known = lastReported(including: outbox)
-        if groups.contains(where: { known[$0.group] != ReportedGroupState($0) }) {
+        // The contacts in a report that has waited for the log would look new when it arrives.
+        let hasUnsent = outbox.entries.contains { $0.isGroupReport && $0.token == nil }
+        if hasUnsent || groups.contains(where: { known[$0.group] != ReportedGroupState($0) }) {
             // The unsent reports are outdated. A failed attempt to send them may still have reached
             // the log, so their groups are reported in any case.
             var uncertain: [GroupID] = []
