@@ -71,7 +71,10 @@ struct AssessmentTests {
         #expect(inspection.health(of: group).condition == .unknown)
     }
 
-    @Test(arguments: [(NodeState.Liveness.up, GroupHealth.Condition.unknown), (.down, .lost)])
+    @Test(arguments: [
+        (NodeState.Liveness.up, GroupHealth.Condition.unknown), (.suspect, .unknown),
+        (.down, .lost),
+    ])
     mutating func `one candidate shows a lost majority only if the other agents are gone`(
         others: NodeState.Liveness, told: GroupHealth.Condition
     ) throws {

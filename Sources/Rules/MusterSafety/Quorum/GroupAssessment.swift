@@ -22,6 +22,7 @@ package struct GroupAssessment {
         if condition == .works || group.voters.isEmpty || group.refusalIfQuorumIsLost != nil {
             return condition
         }
+        if mayWorkUnreported { return .unknown }
         if !isMajority(group.voters.filter { !isStopped($0) }) { return .lost }
         if let latest = availability.freshLeaderReport {
             // The age of a contact is only an upper bound.
@@ -32,10 +33,6 @@ package struct GroupAssessment {
                 ? .unknown : condition
         }
         let mayHaveLeader = group.voters.filter { !isStopped($0) && !hasNoLeader($0) }
-        // One candidate says nothing about a majority whose agents run, and have only not reported yet.
-        if isMajority(mayHaveLeader.filter { group.nodes[$0]?.agent.isHeard == true }) {
-            return .unknown
-        }
         // Too few servers are left for an election, and they have no leader.
         let isLeaderless = !isMajority(availability.votersSeenRunning) && !isMajority(mayHaveLeader)
         return isLeaderless ? .lost : condition
@@ -52,13 +49,43 @@ package struct GroupAssessment {
         return !isMajority(mayWork)
     }
 
+    /// Whether a majority may have a leader whose report is only late. One candidate says nothing about the others.
+    private var mayWorkUnreported: Bool {
+        guard availability.freshLeaderReport == nil else { return false }
+        return possibleVoterLists.contains { voters in
+            // A voter that still follows speaks for servers whose agents are down.
+            let isLed = voters.contains { leader(of: $0) != nil }
+            let mayFollow = voters.count { voter in
+                let mayReport = group.nodes[voter].map { $0.agent != .down } ?? false
+                return (isLed || mayReport) && !isStopped(voter) && !hasNoLeader(voter)
+            }
+            return mayFollow >= Proof.quorum(of: voters.count)
+        }
+    }
+
+    /// The voters of the last view, those of the journal, and those after each command in flight.
+    private var possibleVoterLists: [[NodeID]] {
+        [group.voters, group.recordedState.voters]
+            + group.wantedSeats.compactMap { seat in
+                let others = group.voters.filter { $0 != seat.node }
+                return switch seat.step.outstanding?.command.action {
+                case .promoteMember, .addMember(as: .voter): others + [seat.node]
+                case .removeMember, .demoteMember: others
+                default: nil
+                }
+            }
+    }
+
     private func isMajority(_ voters: [NodeID]) -> Bool {
         voters.count >= Proof.quorum(of: group.voters.count)
     }
 
     /// Some agents report nothing about the groups of a stopped server, but only the stop itself.
+    /// The report of an earlier start is outdated, because the server may have started with its agent.
     private func isStopped(_ voter: NodeID) -> Bool {
-        if let state = group.selfReportedState(voter) { return state == .stopped }
+        if let report = group.recentSelfReport(of: voter), group.nodes.isCurrent(report.identity) {
+            return report.state == .stopped
+        }
         guard let node = group.situation.cluster.nodes[voter], node.agent.isHeard else {
             return false
         }

@@ -79,8 +79,26 @@ struct DiagnosisJudge {
         if world.histories.deletions[group] != nil { return .excused(.groupRecreated) }
         let hasLostDisks = health.refusalIfReportIsUnusable?.code == .quorumLost
         return Judgement(
-            Breach(.diagnosesHaveEvidence, "\(group) is called lost, and has kept its majority"),
+            Breach(
+                .diagnosesHaveEvidence,
+                "\(group) is called lost, and has kept its majority; \(reports(about: group))"),
             unless: hasLostDisks ? .lostByFaults : excuse)
+    }
+
+    /// What the diagnosis was made from, for the message of a failure.
+    private func reports(about group: GroupID) -> String {
+        let heard = world.heard.groups[group]
+        let view = heard?.view.map {
+            "view of \($0.leader.node) \(world.logNow - $0.heard.appended) ago"
+        }
+        let members = (world.state.groups[group]?.configuration?.members ?? []).map { member in
+            let agent = world.state.nodes[member.node]?.agent ?? .unknown
+            let own = heard?.members[member.node]?.own.map {
+                "\($0.state) \(world.logNow - $0.heard.appended) ago"
+            }
+            return "\(member.role) \(member.node): agent \(agent), \(own ?? "no report")"
+        }
+        return ([view ?? "no view"] + members).joined(separator: "; ")
     }
 
     /// Nil unless the node's server is said to work.
