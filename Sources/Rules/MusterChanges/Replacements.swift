@@ -85,7 +85,8 @@ package struct Replacements: ComponentWithAllocator {
     }
 
     /// Whether the request only has to accept the loss of the node's last copies, and needs no new
-    /// change. That is so if automation will add the node again once the loss is accepted.
+    /// change. That is so if automation will add the node again once the loss is accepted, or if
+    /// the node works on its present disk.
     private func onlyAcceptsLossOfLastCopies(
         _ request: Request, of nodeState: NodeState, _ successor: NodeID?
     ) -> Bool {
@@ -93,8 +94,12 @@ package struct Replacements: ComponentWithAllocator {
         let returnsByItself =
             !strategy.replaces(node) || !cluster.isMember(node)
             || changes[node]?.isInPlace == true || !SecondMembers(cluster).all(of: node).isEmpty
-        guard successor ?? node == node, returnsByItself else { return false }
-        if ProtectedCopies(situation).refusalIfLastCopiesAreMissing(on: node) != nil { return true }
+        guard successor ?? node == node else { return false }
+        if ProtectedCopies(situation).refusalIfLastCopiesAreMissing(on: node) != nil {
+            let works = cluster.disk(of: nodeState) == .works && nodeState.serverFailure == nil
+            return returnsByItself || works && successor == node
+        }
+        guard returnsByItself else { return false }
         let isOnNewDisk =
             nodeState.content.wasEmptyAtStart
             || cluster.refusalIfMemberOnOtherDisk(nodeState.identity) != nil

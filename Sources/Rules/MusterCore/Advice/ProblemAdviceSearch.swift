@@ -100,7 +100,11 @@ struct ProblemAdviceSearch {
                 || cluster.awaitsReplacementByRequest(node)
         else { return [] }
         if !cluster.isPlaced {
-            return requestOrRemedies(for: cluster.adviceToReplaceDisk(of: node))
+            let replacement = cluster.adviceToReplaceDisk(of: node)
+            let remedies = requestOrRemedies(for: replacement)
+            // The node's last report still lists the copies that it has lost, and no option overrides their majority.
+            let namingGroups = adviser.addingOverride(.protected, in: replacement)
+            return remedies.isEmpty ? [namingGroups].filter(adviser.wouldBeAccepted) : remedies
         }
         let drain = Advice(.drain(node: node), to: "move its replicas to other nodes")
         return adviser.wouldBeAccepted(drain)

@@ -9,8 +9,8 @@ package import MusterVerdicts
 /// A majority works meanwhile, so the majority check alone would let the next server leave too.
 ///
 /// A group counts as *rebuilding* if it has fewer working copies than it wants, and a lagging copy
-/// is on a running server that is not leaving. Other groups with too few copies delay nothing,
-/// because waiting would not help them.
+/// is on a running server that its leader reaches and that is not leaving. Other groups with too few
+/// copies delay nothing, because waiting would not help them.
 ///
 /// For example, n3 was replaced by n4, and the engine is copying the stream `orders` to n4. The
 /// removal of n2, which also has that stream, waits until the copy on n4 has caught up.
@@ -49,12 +49,6 @@ package struct CopyRebuilding: RuleComponent {
         let reported = reportsOfRunningNodes.filter { $0.wanted != nil }
         let pending = reported.filter(isRebuildingCopy)
         if !pending.isEmpty {
-            // The node has failed again, and this change would hold up its next repair.
-            if change.isInPlace, !cluster.isHeld(change.node, at: now),
-                ServerLiveness(situation).isUnreachedForLong(change.node)
-            {
-                return nil
-            }
             return .wait(
                 waitBuilder.wait(
                     for: refusalWhileRebuilding(copiesOf: pending),
@@ -91,5 +85,6 @@ package struct CopyRebuilding: RuleComponent {
         return nodeState.agent.isHeard && !leaves && !awaitsReplacement && !listsNoGroup
             && tombstones[nodeState.identity.store] == nil
             && !ServerLiveness(situation).isDead(node)
+            && (nodeState.isHeld(at: now) || !ServerLiveness(situation).isUnreachedForLong(node))
     }
 }

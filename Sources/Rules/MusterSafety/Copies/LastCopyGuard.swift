@@ -67,8 +67,11 @@ package struct LastCopyGuard: RuleComponent {
             let durable = cluster.protectedGroups(on: node) { other in
                 other.identity.node == node || ServerLiveness(situation).isStopped(other)
             }.filter { $0.storage != .memory && $0.removalCanLoseUserData }
+            // An empty disk that has only stood in for the member's has no copy, unless a report shows one.
+            let wasStandIn = cluster.disk(of: nodeState) == .lost(isEmpty: true)
+            let possible = durable.filter { !wasStandIn || $0.copies.contains(node) }
             disks += withoutGroupsCopiedElsewhere([
-                LastCopies.Disk(nodeState.identity.store, groups: durable)
+                LastCopies.Disk(nodeState.identity.store, groups: possible)
             ])
         }
         var events: [NodeEvent] = disks == recordedMissingDisks ? [] : [.copiesMissed(node, disks)]

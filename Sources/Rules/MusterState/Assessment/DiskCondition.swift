@@ -8,7 +8,7 @@ package enum DiskCondition: Equatable, Sendable {
     /// Failed: it is a member's disk, and lacks entries that the member has acknowledged (rule 1.5).
     case lostEntries(Refusal)
     /// Failed: the node has started without data, and a group has it with its former disk (rule 1.4).
-    /// It is no longer empty once another group has taken it in.
+    /// `isEmpty` is false if another group has it as a member with this disk.
     case lost(isEmpty: Bool)
     /// Failed: it lacks such entries too, but is removed, is in no group, or has lost all its data since.
     case shortLog(Refusal)
