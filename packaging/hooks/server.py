@@ -108,13 +108,13 @@ def tls() -> ssl.SSLContext | None:
     return context
 
 
-def common_config(forbidden: str, *required: str) -> str:
+def common_config(forbidden: str | None, *required: str) -> str:
     """What all new servers have in common. With the files or the name of one server, another would take its place."""
     try:
         text = text_of(SETTINGS["config"])
     except (OSError, ValueError) as error:
         raise Refusal(f"{SETTINGS['config']} cannot be read: {error}") from error
-    if found := re.search(forbidden, text, re.MULTILINE | re.IGNORECASE):
+    if forbidden and (found := re.search(forbidden, text, re.MULTILINE | re.IGNORECASE)):
         raise Refusal(f"{SETTINGS['config']} must not have {found[0].strip()!r}")
     if missing := [each for each in required if each not in text]:
         raise Refusal(f"{SETTINGS['config']} has to use {missing[0]}")

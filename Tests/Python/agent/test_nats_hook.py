@@ -15,16 +15,20 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "packaging/hooks/nats"))
 
 import assignments
+import config
 import divergence
+import fitness
 import leftovers
 import listing
 import memory
 import metalog
+import removal
 import service
 import stalls
 import streams
 import syntax
 import units
+from server import Refusal
 from survey import Survey, peer_id
 
 SERVERS = ("n1", "n2", "n3")
@@ -368,6 +372,62 @@ class SyntaxTests(unittest.TestCase):
     def test_a_file_without_it_or_with_a_mistake_has_none(self):
         for text in ("", "authorization { password: a }", "cluster { routes: [", "cluster { include missing.conf }", "include common.conf"):
             self.assertIsNone(self.password(text), text)
+
+
+class CommonFileTests(unittest.TestCase):
+    NEEDED = "jetstream { store_dir: $MUSTER_DATA }\ncluster {\nlisten: $MUSTER_ROUTE\nroutes: $MUSTER_ROUTES\n}\n"
+
+    def read(self, text, action="checkStart"):
+        (DATA / "common.conf").write_text(self.NEEDED + text)
+        with mock.patch.dict("server.SETTINGS", config=str(DATA / "common.conf")), mock.patch("server.ACTION", action):
+            return config.common_text()
+
+    def test_an_address_in_a_block_needs_no_indentation(self):
+        self.assertIn("8080", self.read("websocket {\nport: 8080\nhost: localhost\n}\n"))
+
+    def test_a_name_or_an_address_at_the_top_level_is_refused_wherever_it_stands(self):
+        (DATA / "own.conf").write_text("port: 4222\n")
+        for text in ("  server_name: a", "\tListen = 4222", '"host": a', "debug: true; net: a", "include own.conf", "include no.conf\nport: 1"):
+            with self.assertRaisesRegex(Refusal, "must not have", msg=text):
+                self.read(text)
+
+    def test_a_member_restarts_with_a_port_but_not_with_another_name(self):
+        self.assertIn("4222", self.read("  port: 4222", "configure"))
+        self.assertRaises(Refusal, self.read, "  server_name: a", "configure")
+
+    def test_a_check_refuses_links_to_other_servers(self):
+        self.enterContext(mock.patch("server.IS_CHECK", True))
+        for text in ("debug: true, gateway {}", "leaf {}", "tls { include no.conf }", "gateway { urls: ["):
+            self.assertRaises(Refusal, self.read, text)
+
+    def test_the_accounts_with_jetstream_are_known_only_if_the_file_tells_them(self):
+        cases = {
+            "accounts { A { jetstream: enabled }, B { JetStream {} }, C { jetstream: Off }, D { users: [] } }": ["A", "B"],
+            "LIMITS = { max_file: 1G }\naccounts: { A: { jetstream: $LIMITS } }": ["A"],
+            "accounts { $SYS { users: [] } }": ["$G"],
+            "system_account: S\naccounts { S { users: [] } }": ["$G"],
+            "accounts { A { users: [] } }": [],
+            "accounts { include no.conf }": None,
+            "accounts { A: $ONLY_IN_THE_UNIT }": None,
+            "operator: operator.jwt": None,
+        }
+        for text, accounts in cases.items():
+            self.read(text)
+            self.assertEqual(fitness.configured_accounts(syntax.read(DATA / "common.conf")), accounts, text)
+
+
+class RemovalTests(unittest.TestCase):
+    def needed(self, holders, stream_holders, is_durable=True, versions=("2.15.1", "2.9.10")):
+        suspect = removal.Suspect("APP/orders/reader", is_durable, frozenset(holders), frozenset(stream_holders))
+        return "".join(sorted(suspect.needed_servers(removal.moves_consumers(versions))))
+
+    def test_a_durable_consumer_needs_the_servers_without_which_empty_replicas_are_a_majority(self):
+        self.assertEqual([self.needed(each, "abc") for each in ("a", "ab", "abc")], ["abc", "ab", ""])
+        self.assertEqual([self.needed(each, "abcde") for each in ("ab", "abc", "abcd")], ["abcde", "abc", ""])
+
+    def test_later_releases_harm_only_the_last_replica_of_a_consumer_that_is_not_durable(self):
+        self.assertEqual(self.needed("a", "abc", versions=["2.15.1"]), "")
+        self.assertEqual([self.needed(each, "abc", False, ["2.15.1"]) for each in ("a", "abc")], ["a", ""])
 
 
 class OldDataTests(unittest.TestCase):

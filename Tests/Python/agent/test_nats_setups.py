@@ -108,6 +108,25 @@ class SettingsTests(NatsStops, unittest.TestCase):
         self.wait_for_status("n4", "no-key.pem")
         self.assertIn("no-key.pem", self.muster("replace", "n1", "--with", "n4", code=6))
 
+    def test_a_newcomer_without_an_account_is_refused_until_its_unindented_file_has_it(self):
+        self.edit_common("accounts {", "accounts {\n  UNUSED { jetstream: enabled }")
+        self.begin()
+        self.edit_common("UNUSED { jetstream: enabled }", "")
+        self.edit_common("APP {", "OTHER {")
+        self.edit_common("\n  ", "\n")
+        node = self.spare("n4")
+        release = json.loads(self.run_hook(node).stdout)["settings"][0]
+        self.assertEqual(release["value"], self.ask(lambda client: client.info["version"]))
+        refusal = self.muster("replace", "n1", "--with", "n4", code=6)
+        self.assertRegex(refusal, "(?s)unfit.*APP")
+        self.assertFalse((node.data / "jetstream").exists())
+
+        self.edit_common("OTHER {", "APP {")
+        wait_for("Muster knows the correction", lambda: "unfit" not in self.muster("add", "n4", "--dry-run", code=None), every=1)
+        written = len(self.acknowledged)
+        self.muster("replace", self.nodes.pop("n1").name, "--with", "n4", "--timeout", "5m")
+        self.assertGreaterEqual(self.engine.stored(node, "orders"), written)
+
 
 class RemovedServerTests(NatsStops, unittest.TestCase):
     """Rule 1.7. A leader that has restarted, or that has joined since, does not know which servers were removed."""

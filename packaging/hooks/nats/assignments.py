@@ -8,6 +8,7 @@ import time
 
 import barrier
 import metalog
+import removal
 import s2
 from server import Json
 from streams import Group
@@ -60,22 +61,38 @@ class Assignments:
                 if consumer["consumer"].get("durable_name") and not consumer["consumer"].get("mem_storage"):
                     items[f"{name}/{consumer_name}"] = ("consumer", consumer)
             for path, (kind, item) in items.items():
-                holders = set(item["group"]["peers"] or [])
-                if peer in holders and not holders & others:
+                if peer in holders(item) and not holders(item) & others:
                     found[f"{owner}/{path}"] = Group(kind, f"{account_names.get(owner, owner)}/{path}", {peer: True}, size=1, wanted=1)
         return found
+
+    def suspects(self, account_names: dict[str, str]) -> list[removal.Suspect]:
+        """The consumers that a removal may delete or reset, also those on silent servers."""
+        found = []
+        for (owner, name), stream in self.streams.items():
+            for consumer_name, consumer in self.consumers.get((owner, name), {}).items():
+                if removal.is_suspect(consumer["consumer"], stream["stream"]):
+                    path, is_durable = f"{account_names.get(owner, owner)}/{name}/{consumer_name}", consumer["consumer"].get("durable_name")
+                    found.append(removal.Suspect(path, bool(is_durable), holders(consumer), holders(stream)))
+        return found
+
+
+def holders(item: Json) -> frozenset[str]:
+    return frozenset(item["group"]["peers"] or [])
 
 
 def account(item: Json) -> str:
     return str(item["client"].get("svc") or item["client"]["acc"])
 
 
-def last_copies(peer: str, survey: Survey) -> dict[str, Group]:
-    """The groups of which no other server that answers has a copy, by their keys. Raises ValueError if the log cannot be read."""
+def at_stake(peer: str, survey: Survey) -> tuple[dict[str, Group], list[removal.Suspect]]:
+    """The groups of which no other server that answers has a copy, by their keys, and the consumers that a removal may harm.
+
+    Raises ValueError if the log cannot be read.
+    """
     others, names = survey.answering - {peer}, survey.account_names()
     assigned = read()
     try:
-        return assigned.only_on(peer, others, names)
+        return assigned.only_on(peer, others, names), assigned.suspects(names)
     except (LookupError, TypeError) as problem:
         raise ValueError(f"the log of the meta group has an assignment of an unknown format: {problem}") from problem
 

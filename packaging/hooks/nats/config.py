@@ -34,9 +34,25 @@ def common_path() -> pathlib.Path:
 
 
 def common_text() -> str:
+    text, document = server.common_config(None, "$MUSTER_DATA", "$MUSTER_ROUTES"), syntax.read(common_path())
+    keys = {key.lower() for key in document.settings} | ({"include"} if document.has_includes else set())
+    if found := keys & forbidden_keys():
+        raise Refusal(f"{SETTINGS['config']} must not have {min(found)!r}")
+    if server.IS_CHECK and not document.is_complete:
+        raise Refusal(f"{SETTINGS['config']} has a mistake in its syntax; `nats-server -t` shows it")
+    return text
+
+
+def forbidden_keys() -> set[str]:
+    """What the operator's file must not set at its top level."""
+    keys = {"server_name"}
+    # A member that has joined with its address in that file must still be able to restart.
+    if server.ACTION in ("checkStart", "startFirst", "startMember"):
+        keys |= {"listen", "port", "host", "net"}
     # The servers of a check must reach no others.
-    forbidden = r"^(server_name|listen|port|host)\b" + (r"|^\s*(include|gateway|leafnodes)\b" if server.IS_CHECK else "")
-    return server.common_config(forbidden, "$MUSTER_DATA", "$MUSTER_ROUTES")
+    if server.IS_CHECK:
+        keys |= {"include", "gateway", "leaf", "leafnodes"}
+    return keys
 
 
 def literal(value: object) -> str:

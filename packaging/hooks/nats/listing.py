@@ -14,7 +14,7 @@ BYTES_MAX = 1_000_000
 
 def by_importance(groups: Iterable[Group]) -> list[Group]:
     """Streams before consumers, and single copies first."""
-    return sorted(groups, key=lambda group: (group.kind == "consumer", len(group.members), group.name))
+    return sorted(groups, key=lambda group: (group.kind.endswith("consumer"), len(group.members), group.name))
 
 
 def protected(groups: Iterable[Group]) -> list[Json]:

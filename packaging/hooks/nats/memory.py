@@ -4,6 +4,7 @@ import pathlib
 import time
 
 import divergence
+import endangered
 import server
 from server import DATA, STATE
 from streams import Group, Positions, without
@@ -86,6 +87,11 @@ def missing_keys() -> set[str]:
     return set(server.recall(MISSING))
 
 
+def group_keys() -> set[str]:
+    """The groups of this server at the last observation."""
+    return set(server.recall(GROUPS).get("groups", {}))
+
+
 def only_replicas() -> list[str]:
     """The streams on disk that no other server had at the last observation."""
     groups = [Group(**fields) for fields in server.recall(GROUPS).get("groups", {}).values()]
@@ -110,3 +116,4 @@ def forget() -> None:
     MEMBER.unlink(missing_ok=True)
     META_GROUP.unlink(missing_ok=True)
     divergence.NOTE.unlink(missing_ok=True)
+    endangered.NOTE.unlink(missing_ok=True)

@@ -11,6 +11,7 @@ import dataclasses
 import time
 
 import divergence
+import removal
 from server import Json
 from survey import Copy, Look, Survey, has_reached_leader, is_in_contact
 
@@ -38,7 +39,7 @@ class Group:
 
     @property
     def needed(self) -> int:
-        return self.size // 2 + 1
+        return self.size if self.kind in removal.KINDS else self.size // 2 + 1
 
     def effect(self, peer: str, is_restart: bool) -> str | None:
         """What it suffers without a member; None if it goes on working."""

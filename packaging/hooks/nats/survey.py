@@ -4,6 +4,7 @@ import functools
 import hashlib
 import string
 
+import removal
 from client import PATIENCE, Client
 from server import Json
 
@@ -60,6 +61,8 @@ class Copy:
     oldest: int = 0
     # For a stream that has messages and no gaps. Replicas with gaps may have deleted different messages so far.
     extent: Extent | None = None
+    # For a stream: its consumers on this server, durable or not, that a removal may delete or reset.
+    suspects: list[removal.Suspect] = dataclasses.field(default_factory=list)
 
 
 # The copies of each server. The key of a copy is ACCOUNT/STREAM or ACCOUNT/STREAM/CONSUMER, with the id of the account.
@@ -90,6 +93,16 @@ def consumer_copy(stream: Copy, detail: Json, server: Json) -> Copy:
                 position=detail["delivered"]["consumer_seq"] if tells else None, acknowledged=detail["ack_floor"]["consumer_seq"])
 
 
+def suspect(stream: Copy, detail: Json, server: Json) -> removal.Suspect:
+    own = frozenset([peer_id(server["name"])])
+    return removal.Suspect(f"{stream.name}/{detail['name']}", bool(detail["config"].get("durable_name")),
+                           holders=own.union(placement(detail)[1]), stream_holders=own.union(stream.others))
+
+
+def suspects_in(look: Look) -> list[removal.Suspect]:
+    return [each for peer in sorted(look) for copy in look[peer].values() for each in copy.suspects]
+
+
 def copies_in(answer: Json) -> dict[str, Copy]:
     found = {}
     for account in answer["data"].get("account_details", []):
@@ -99,6 +112,8 @@ def copies_in(answer: Json) -> dict[str, Copy]:
             for consumer in detail.get("consumer_detail", []):
                 if consumer["config"].get("durable_name"):
                     found[f"{key}/{consumer['name']}"] = consumer_copy(found[key], consumer, answer["server"])
+                if removal.is_suspect(consumer["config"], detail["config"]):
+                    found[key].suspects.append(suspect(found[key], consumer, answer["server"]))
     return found
 
 
@@ -113,6 +128,10 @@ class Survey:
         self.followers: dict[str, Json] = {}
         # The followers that the leader has called current in one of its answers.
         self.current: set[str] = set()
+        # The version of each server with JetStream that has answered.
+        self.versions: dict[str, str] = {}
+        # For each server, the ids of its accounts with JetStream at the last look.
+        self.accounts: dict[str, list[str]] = {}
         answers = self.call_roll() if self.size else {}
         self.answering = {peer for peer in answers if self.is_member(peer)}
         self.consumer_count: int = sum(answers[peer].get("consumers", 0) for peer in self.answering)
@@ -133,6 +152,7 @@ class Survey:
         if not (meta := answer.get("data", {}).get("meta_cluster")):
             return None
         name = answer["server"]["name"]
+        self.versions[peer_id(name)] = answer["server"]["ver"]
         if meta.get("leader") == name:
             self.leader, self.size = peer_id(name), meta["cluster_size"]
             self.followers = {each["peer"]: each for each in meta.get("replicas", [])}
@@ -167,6 +187,7 @@ class Survey:
         for answer in self.client.answers(PING, options, patience):
             if (peer := self.note(answer)) and peer in self.answering:
                 found[peer] = copies_in(answer)
+                self.accounts[peer] = [each["id"] for each in answer["data"].get("account_details", [])]
             if len(found) == len(self.answering):
                 break
         return found

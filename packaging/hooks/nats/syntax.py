@@ -1,4 +1,5 @@
 """Reads a configuration file of NATS, with its includes and variables."""
+import dataclasses
 import os
 import pathlib
 import re
@@ -22,17 +23,30 @@ def unquoted(word: str) -> str:
     return word[1:-1] if word.startswith("'") else word
 
 
+@dataclasses.dataclass
+class Document:
+    settings: Json = dataclasses.field(default_factory=dict)
+    # False if the file or one of its includes cannot be read, or is wrong.
+    is_complete: bool = True
+    has_includes: bool = False
+
+
 class Reader:
     """All scalars are texts. An unknown variable stays as it is written, because NATS itself judges the file."""
 
-    def __init__(self, path: pathlib.Path) -> None:
+    def __init__(self, path: pathlib.Path, including: tuple[pathlib.Path, ...]) -> None:
+        if path in including:
+            raise ValueError(f"{path} includes itself")
+        self.including = including
         self.path, self.text, self.place = path, text_of(path), 0
         # The open maps, in which variables are looked up.
         self.scopes: list[Json] = []
+        self.includes: list[Document] = []
 
-    def document(self) -> Json:
+    def document(self) -> Document:
         self.skip("{")
-        return self.map()
+        settings = self.map()
+        return Document(settings, all(each.is_complete for each in self.includes), bool(self.includes))
 
     def map(self) -> Json:
         found: Json = {}
@@ -41,7 +55,8 @@ class Reader:
             key = unquoted(self.take(KEY)[1])
             value = self.value()
             if key.lower() == "include":
-                found.update(Reader(pathlib.Path(os.path.normpath(f"{self.path.parent}/{value}"))).document())
+                self.includes.append(read(pathlib.Path(os.path.normpath(f"{self.path.parent}/{value}")), (*self.including, self.path)))
+                found.update(self.includes[-1].settings)
             else:
                 found[key] = value
         return self.scopes.pop()
@@ -77,13 +92,23 @@ class Reader:
         return found
 
 
-def setting(path: pathlib.Path, *keys: str) -> str | None:
-    """A text in nested maps; None if the file does not have it or is wrong. Each key is a pattern, for its spellings."""
+def read(path: pathlib.Path, including: tuple[pathlib.Path, ...] = ()) -> Document:
+    """`including` are the files through which this one is included."""
     try:
-        value: Any = Reader(path).document()
+        return Reader(path, including).document()
     except (OSError, ValueError, RecursionError):
-        return None
+        return Document(is_complete=False)
+
+
+def find(value: Any, *keys: str) -> Any:
+    """A value in nested maps, or None. Each key is a pattern, for its spellings."""
     for key in keys:
         entries = value.items() if isinstance(value, dict) else ()
         value = next((each for name, each in entries if re.fullmatch(key, name, re.IGNORECASE)), None)
+    return value
+
+
+def setting(path: pathlib.Path, *keys: str) -> str | None:
+    """A text in nested maps; None if the file does not have it or is wrong."""
+    value = find(read(path).settings, *keys)
     return value if isinstance(value, str) else None
