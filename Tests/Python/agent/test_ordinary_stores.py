@@ -325,6 +325,12 @@ class Story(Servers):
 class ZooKeeperTests(Story, unittest.TestCase):
     kind = ZooKeeper
 
+    def test_a_blank_node_reports_the_release_that_a_server_has(self):
+        self.found()
+        running, blank = (json.loads(self.run_hook(node).stdout)["settings"] for node in (self.founders[0], self.node("n4")))
+        self.assertRegex(running[0]["value"], r"^3\.\d+\.\d+$")
+        self.assertEqual(blank, running)
+
     def test_the_check_finds_that_a_stopped_server_cannot_be_observed(self):
         found = self.invent(('**({"serverStart": start} if start else {})', '"serverStart": start'))
         self.assertEqual([each.partition(":")[0] for each in found if "/serverStart" in each], ["of a stopped server"])
