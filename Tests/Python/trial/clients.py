@@ -26,6 +26,10 @@ class Store:
     is_given_up: bool = False
     # A person has accepted the loss of the writes up to this time. It is infinite while that request may still be at work.
     risked_until: float | None = None
+    # The position of each consumer. Consumers read only once, because further reading would hide that one has begun again.
+    positions: dict[str, int] | None = None
+    is_consumed: bool = False
+    are_consumers_given_up: bool = False
 
     @property
     def owed_keys(self) -> set[str]:
@@ -47,6 +51,21 @@ class Store:
         if not self.keys:
             return "never written"
         return None if self.owed_keys else "risk accepted"
+
+    @property
+    def excuse_for_consumers(self) -> str | None:
+        is_risked = self.are_consumers_given_up or self.risked_until is not None
+        return self.excuse_for_absence or ("risk accepted" if is_risked else None)
+
+    def harms_to_consumers(self, present: dict[str, int]) -> list[str]:
+        """A sentence for each consumer that is missing from the present positions, or has moved."""
+        harms = []
+        for name, position in (self.positions or {}).items():
+            if name not in present:
+                harms.append(f"the consumer {name} of {self.name} is gone")
+            elif present[name] != position:
+                harms.append(f"the consumer {name} of {self.name} has moved from message {position} to {present[name]}")
+        return harms
 
 
 class Clients:
@@ -112,6 +131,27 @@ class Clients:
                 note_attempt(store, None)
                 failures = 0
 
+    def consume(self) -> None:
+        """A position is noted one round after the acknowledgement, because NATS confirms that before it has replicated it."""
+        for store in list(self.stores):
+            with contextlib.suppress(*NO_ANSWER):
+                if store.is_consumed and store.positions is None:
+                    store.positions = self.engine.positions(self.server(), store.name)
+                elif not store.is_consumed and not store.excuse_for_consumers:
+                    self.engine.consume(self.server(), store.name)
+                    store.is_consumed = True
+
+    def shows_loss(self, store: Store) -> bool:
+        if (owed := store.owed_keys) and owed - self.engine.read(self.server(), store.name):
+            return True
+        if not store.positions or store.excuse_for_consumers:
+            return False
+        return bool(store.harms_to_consumers(self.engine.positions(self.server(), store.name)))
+
+    def keep_consuming(self, is_over: threading.Event) -> None:
+        while not is_over.wait(5):
+            self.consume()
+
     def come_and_go(self, is_over: threading.Event) -> None:
         while len(self.engine.kinds) > 1 and not is_over.wait(self.chance.uniform(5, 25)):
             self.repeat_deletions()
@@ -121,7 +161,7 @@ class Clients:
                     continue
                 store = self.chance.choice(self.stores[len(self.lasting):])
                 # The deletion would hide a loss, so such a store stays for the judge.
-                if (owed := store.owed_keys) and owed - self.engine.read(self.server(), store.name):
+                if self.shows_loss(store):
                     continue
                 self.stores.remove(store)
                 self.installation.timeline.note("client", f"deletes {store.name}")

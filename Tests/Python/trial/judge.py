@@ -2,11 +2,13 @@
 import collections
 import threading
 import time
+from collections.abc import Callable
+from typing import TypeVar
 
 from trial.clients import NO_ANSWER, Clients, Store
 from trial.engines.base import Group, Unavailable
 from trial.installation import Installation
-from trial.machines import Disk
+from trial.machines import Disk, Machine
 from trial.outage import FAILURES_MIN, Outage
 from trial.tally import Tally
 
@@ -14,6 +16,7 @@ from trial.tally import Tally
 GRACE = 15
 # The pairs of machines between which no packet passes, in both orders.
 Cuts = set[tuple[str, str]]
+Answer = TypeVar("Answer")
 
 
 def has_majority(voters: tuple[str, ...], away: set[str], cuts: Cuts) -> bool:
@@ -224,7 +227,7 @@ class Judge:
             if not owed:
                 continue
             try:
-                missing = owed - self.read(clients, store.name)
+                missing = owed - self.ask(self.engine.read, clients, store.name)
             except NO_ANSWER as error:
                 self.find(f"{store.name} cannot be read: {error}")
                 continue
@@ -233,12 +236,26 @@ class Judge:
             age = time.monotonic() - min(store.keys[key] for key in missing)
             self.find(f"{store.name} has lost {len(missing)} of {len(store.keys)} acknowledged writes, the first {age:.0f} s ago")
 
-    def read(self, clients: Clients, store: str) -> set[str]:
+    def check_consumers(self, clients: Clients) -> None:
+        for store in clients.stores:
+            if not store.positions:
+                continue
+            self.tally.count("consumers", store.excuse_for_consumers, len(store.positions))
+            if store.excuse_for_consumers:
+                continue
+            try:
+                harms = store.harms_to_consumers(self.ask(self.engine.positions, clients, store.name))
+            except NO_ANSWER as error:
+                harms = [f"the consumers of {store.name} do not answer: {error}"]
+            for harm in harms:
+                self.find(harm)
+
+    def ask(self, question: Callable[[Machine, str], Answer], clients: Clients, store: str) -> Answer:
         """Some servers are no members, and a leader may just be elected."""
         errors = set()
         for _ in range(11):
             try:
-                return self.engine.read(clients.server(), store)
+                return question(clients.server(), store)
             except NO_ANSWER as error:
                 errors.add(str(error))
             time.sleep(2)

@@ -11,7 +11,7 @@ from trial.clients import NO_ANSWER, Clients
 from trial.installation import Installation
 from trial.judge import Judge
 from trial.machines import Machine
-from trial.risks import gives_up
+from trial.risks import gives_up, gives_up_consumers
 
 DONE, REFUSED, TIMED_OUT = 0, 6, 8
 UPGRADE = """#!/bin/sh
@@ -277,6 +277,7 @@ class Person:
         if code not in (DONE, TIMED_OUT):
             return
         for store in list(self.clients.stores):
+            store.are_consumers_given_up |= gives_up_consumers(line, store.name, advice)
             if gives_up(line, store.name, advice):
                 store.risked_until = time.monotonic() if code == DONE else math.inf
 

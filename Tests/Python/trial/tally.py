@@ -2,7 +2,7 @@
 import collections
 import threading
 
-SUBJECTS = ("permits", "stops by hooks", "changes of voters", "acknowledged writes", "attempts to write", "stores at the end")
+SUBJECTS = ("permits", "stops by hooks", "changes of voters", "acknowledged writes", "attempts to write", "stores at the end", "consumers")
 
 
 class Tally:

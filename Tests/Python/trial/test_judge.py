@@ -171,6 +171,44 @@ class LostWriteTests(PlantedFaultCase):
         self.assert_finds("single1 has lost 1 of 3", "single12 has lost 3 of 3")
 
 
+class ConsumerTests(PlantedFaultCase):
+    def setUp(self):
+        super().setUp()
+        self.clients.stores = [Store(name, keys={"old": self.now}) for name in ("replicated1", "replicated12")]
+        self.engine.read.return_value = {"old"}
+        self.engine.positions.return_value = {"reader": 1}
+        self.clients.consume()
+        self.clients.consume()
+
+    def plant(self, first, second):
+        """The clients go on for a round before the judge looks."""
+        self.engine.positions.side_effect = lambda _, store: first if store == "replicated1" else second
+        self.clients.consume()
+        self.judge.check_consumers(self.clients)
+
+    def test_a_consumer_that_begins_again_is_a_finding_and_keeps_its_store(self):
+        self.plant({"reader": 0}, {"reader": 1})
+        self.assert_finds("reader of replicated1 has moved from message 1 to 0")
+        self.assertEqual([self.clients.shows_loss(each) for each in self.clients.stores], [True, False])
+
+    def test_a_deleted_consumer_and_one_that_skips_messages_are_findings(self):
+        self.plant({}, {"reader": 9})
+        self.assert_finds("reader of replicated1 is gone", "from message 1 to 9")
+
+    def test_a_consumer_without_a_leader_is_a_finding(self):
+        self.engine.positions.side_effect = Unavailable("no leader")
+        self.judge.check_consumers(self.clients)
+        self.assert_finds("replicated1 do not answer", "replicated12 do not answer")
+
+    def test_only_the_consumer_that_a_request_names_is_excused(self):
+        self.installation.muster.return_value = mock.Mock(returncode=DONE, stdout="an answer")
+        person = Person("one", self.installation, self.judge, self.clients, random.Random(0), threading.Event())
+        person.run_advised("remove m1 --risk-group=APP/replicated12/reader", "")
+        self.plant({}, {})
+        self.assert_finds("reader of replicated1 is gone")
+        self.assert_counts("consumers: 1 judged, 1 excused (risk accepted: 1)")
+
+
 class FailedWriteTests(PlantedFaultCase):
     def setUp(self):
         super().setUp()

@@ -73,7 +73,7 @@ class Trial:
         self.begin(self.judge.watch, self.watch_ends)
         wait_for("Muster knows the founders", lambda: self.judge.whole_since and self.members() >= 3, every=2)
         writers = [self.begin(self.clients.keep_writing, self.writes_end, self.judge.note_attempt),
-                   self.begin(self.clients.come_and_go, self.writes_end)]
+                   self.begin(self.clients.come_and_go, self.writes_end), self.begin(self.clients.keep_consuming, self.writes_end)]
         self.disturb()
         self.timeline.note("fault", "all faults have ended")
         if not self.judge.findings:
@@ -85,6 +85,7 @@ class Trial:
             self.judge.check_stores_accept_writes(self.clients)
             self.judge.check_journal()
         self.judge.check_writes(self.clients)
+        self.judge.check_consumers(self.clients)
         self.judge.check_foreign_files()
 
     def members(self) -> int:

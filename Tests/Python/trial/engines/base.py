@@ -114,6 +114,13 @@ class Engine(abc.ABC):
     def read(self, machine: Machine, store: str) -> set[str]:
         """All keys of the store."""
 
+    def consume(self, machine: Machine, store: str) -> None:
+        """Lets the consumers of the store acknowledge a message, where the engine keeps their positions."""
+
+    def positions(self, machine: Machine, store: str) -> dict[str, int]:
+        """For each consumer of the store, the message up to which it has acknowledged all."""
+        return {}
+
     @abc.abstractmethod
     def groups(self) -> dict[str, Group]:
         """The groups that have a leader. Each other one that is known to exist has no voters, and is not whole."""

@@ -15,6 +15,7 @@ from .base import HURRY, PASSWORD, Engine, Group, Unavailable, block_of_guide
 SERVER = FILES / "usr/sbin/nats-server"
 # Only this error says that a message is missing. A stream without a leader answers with another one.
 NO_MESSAGE_FOUND = 10037
+CONSUMER_NOT_FOUND = 10014
 
 
 class Connection:
@@ -33,13 +34,18 @@ class Connection:
         self.stream.write(f"PUB {subject} {self.inbox} {len(text)}\r\n{text}\r\n".encode())
 
     def answer(self) -> dict:
+        return json.loads(self.message()[1])
+
+    def message(self) -> tuple[str | None, bytes]:
+        """The subject for a reply, and the content."""
         self.stream.flush()
         for line in self.stream:
             if line.startswith(b"PING"):
                 self.stream.write(b"PONG\r\n")
                 self.stream.flush()
             if line.startswith(b"MSG"):
-                return json.loads(self.stream.read(int(line.split()[-1])))
+                words = line.decode().split()
+                return words[3] if len(words) == 5 else None, self.stream.read(int(words[-1]))
         raise Unavailable("the connection is closed")
 
 
@@ -88,7 +94,7 @@ class Nats(Engine):
     def create(self, machine: Machine, store: str, kind: str) -> str | None:
         settings = {"name": store, "subjects": [store], "num_replicas": 1 if kind == "single" else 3, "storage": "memory" if kind == "transient" else "file"}
         made = ask(machine, f"$JS.API.STREAM.CREATE.{store}", settings)
-        if self.chance.random() < 0.5:
+        if self.chance.random() < 0.5 or kind == "replicated":
             with contextlib.suppress(OSError):
                 ask(machine, f"$JS.API.CONSUMER.DURABLE.CREATE.{store}.reader", {"stream_name": store, "config": {"durable_name": "reader", "ack_policy": "explicit"}})
         return machine_of(made["cluster"]["leader"]) if kind == "single" else None
@@ -114,6 +120,28 @@ class Nats(Engine):
                 elif answer["error"].get("err_code") != NO_MESSAGE_FOUND:
                     raise Unavailable(answer["error"].get("description"))
         return keys
+
+    def consume(self, machine: Machine, store: str) -> None:
+        for consumer in self.positions(machine, store):
+            with contextlib.closing(Connection(machine, "app")) as connection:
+                connection.send(f"$JS.API.CONSUMER.MSG.NEXT.{store}.{consumer}")
+                if not (reply := connection.message()[0]):
+                    raise Unavailable("the consumer delivers no message")
+                connection.send(reply)
+                connection.message()
+
+    def positions(self, machine: Machine, store: str) -> dict[str, int]:
+        with contextlib.closing(Connection(machine, "app")) as connection:
+            connection.send(f"$JS.API.CONSUMER.INFO.{store}.reader")
+            answer = connection.answer()
+        if error := answer.get("error"):
+            if error.get("err_code") == CONSUMER_NOT_FOUND:
+                return {}
+            raise Unavailable(error.get("description"))
+        # During an election, a server may answer with the settings and an empty state.
+        if not answer.get("cluster", {}).get("leader"):
+            raise Unavailable("the consumer has no leader")
+        return {"reader": answer["ack_floor"]["stream_seq"]}
 
     def groups(self) -> dict[str, Group]:
         states = {}
