@@ -117,12 +117,14 @@ struct StopProofTests {
         #expect(world.askToStop(2) != nil)
     }
 
-    @Test mutating func `a learner does not stop while it is promoted`() {
+    @Test(arguments: [false, true])
+    mutating func `a learner does not stop while it is promoted`(isCancelled: Bool) {
         let group = VotingGroup(count: 1, healthy: 1, desired: 1, learner: names[1])
         world = PermitWorld(group)
         world.state.policy = group.state.policy
         #expect(world.ask(.promote(node: names[1])) == nil)
         for _ in 0..<2 { world.decide(.wake(.seats(VotingGroup.group))) }
+        if isCancelled { #expect(world.ask(.remove(node: names[1])) == nil) }
         #expect([.changeInFlight, .inDoubt].contains(world.askToStop(1)?.code))
     }
 

@@ -21,9 +21,10 @@ package struct StopConditions: RuleComponent {
     /// - Parameter allowIfAlreadyDown: allows stopping a voter that is already unavailable, even if
     ///   the others are no healthy majority.
     package func refusalToStop(_ node: NodeID, allowIfAlreadyDown: Bool) -> Refusal? {
-        // A node that is no voter yet may become one through a command in progress.
+        // A node that is no voter yet may become one through a command in progress. That command
+        // outlives a join that was cancelled, whose seat wants no voter any more.
         let isAboutToVote = group.wantedSeats.contains {
-            $0.node == node && $0.want == .voter
+            $0.node == node && ($0.want == .voter || $0.step.name.isEntry)
                 && ($0.step.hasCommand || group.mayAddItselfAsVoter($0))
         }
         if isAboutToVote, let refusal = ObservedGroup(situation, group.id).refusalIfChangeIsInFlight
