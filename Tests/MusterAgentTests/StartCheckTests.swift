@@ -17,18 +17,20 @@ struct StartCheckTests {
     @Test func `the program for the start must exist and be executable`() async throws {
         try await TemporaryFolder.with { files in
             let hooks = try hooks(files)
-            #expect(await hooks.problemsAtStart(after: Self.blank).map(\.code) == [.hookMissing])
+            #expect(
+                await hooks.checkStart(after: Self.blank).problems.map(\.code) == [.hookMissing])
             try files.program("startServer", "exit 0", mode: 0o644)
-            #expect(await hooks.problemsAtStart(after: Self.blank).map(\.code) == [.hookMissing])
+            #expect(
+                await hooks.checkStart(after: Self.blank).problems.map(\.code) == [.hookMissing])
             try files.setMode(0o755, of: "startServer")
-            #expect(await hooks.problemsAtStart(after: Self.blank) == [])
+            #expect(await hooks.checkStart(after: Self.blank).problems == [])
         }
     }
 
     @Test func `the program default is not asked`() async throws {
         try await TemporaryFolder.with { files in
             try files.program("default", "echo run >\(files.file("ran")); exit 1")
-            #expect(try await hooks(files).problemsAtStart(after: Self.blank) == [])
+            #expect(try await hooks(files).checkStart(after: Self.blank).problems == [])
             #expect(throws: (any Error).self) { try files.bytes("ran") }
         }
     }
@@ -44,7 +46,7 @@ struct StartCheckTests {
         try await TemporaryFolder.with { files in
             try files.program("startMember", "exit 0")
             try files.program("checkStart", script)
-            let texts = try await hooks(files).problemsAtStart(after: Self.blank).map(\.text)
+            let texts = try await hooks(files).checkStart(after: Self.blank).problems.map(\.text)
             #expect(texts.map { $0.hasSuffix(ending ?? "") } == (ending == nil ? [] : [true]))
         }
     }
@@ -83,7 +85,7 @@ struct StartCheckTests {
                 var options = options
                 options.others = [other.url]
                 return await EtcdNode(options: options, folder: folder, hooks: try hooks(files))
-                    .problemsAtStart(after: Self.blank)
+                    .checkStart(after: Self.blank).problems
             }
         }
     }
@@ -120,7 +122,7 @@ struct StartCheckTests {
             let folder = try NodeFolder(
                 files.file("n1"), cluster: AgentWorld.cluster, node: AgentWorld.node)
             let etcd = EtcdNode(options: Self.free, folder: folder, hooks: nil)
-            #expect(await etcd.problemsAtStart(after: Self.blank).map(\.code) == [.hookMissing])
+            #expect(await etcd.checkStart(after: Self.blank).problems.map(\.code) == [.hookMissing])
         }
     }
 }

@@ -64,6 +64,8 @@ enum GoldenMessages {
                         observer: identity, groups: [Sample.sized],
                         problems: [Sample.problem, Sample.problemLeast]))
             ),
+            ("groupObserved.settings", .groupObserved(Sample.settingsReport)),
+            ("nodeUp.settings", .nodeUp(Sample.upWithSettings)),
             ("groupObserved.inventory", .groupObserved(Sample.inventoryReport)),
             ("groupObserved.permits", .groupObserved(Sample.permitsReport)),
             ("groupObserved.space", .groupObserved(Sample.spaceReport)),
@@ -162,6 +164,7 @@ enum GoldenMessages {
                     Sample.claimName,
                     .finish(node: Sample.n3, settling: .seconds(5), needsBoot: true)), true
             ),
+            ("configureRequested.release", .configure(Sample.releasePatch), false),
             ("pauseClaimRequested", .named(Sample.claimName, .pause(lasting: .seconds(900))), true),
             ("approveRequested", .approve(SequenceNumber(1844)), true),
             ("adoptRequested", .adopt(node: Sample.n1), true),
@@ -231,6 +234,7 @@ enum GoldenMessages {
             ("decision.copies", Sample.decision(cause, Sample.copyEvents, full: false)),
             ("decision.risks", Sample.decision(cause, Sample.endOfRisks, full: false)),
             ("decision.permits", Sample.permitDecision()),
+            ("decision.settings", Sample.decision(cause, Sample.settingsEvents, full: false)),
             ("decision.claims", Sample.decision(cause, Sample.claimEvents, full: false)),
             (
                 "decision.list",
@@ -340,6 +344,12 @@ enum GoldenMessages {
                 journalOffset: Offset(1), headOffset: nil, foldVersion: 1, state: Sample.gateState)
         ),
         (
+            "snapshot.settings",
+            Snapshot(
+                journalOffset: Offset(1), headOffset: nil, foldVersion: 1,
+                state: Sample.settingsState)
+        ),
+        (
             "snapshot.inventory",
             Snapshot(
                 journalOffset: Offset(1), headOffset: nil, foldVersion: 1,
@@ -404,7 +414,7 @@ enum GoldenMessages {
             ("member.later", Sample.laterState), ("member.histories", Sample.historyState),
             ("member.inventory", Sample.inventoryState), ("member.gate", Sample.gateState),
             ("member.permits", Sample.permitState), ("member.copies", Sample.copyState),
-            ("member.list", Sample.listState),
+            ("member.list", Sample.listState), ("member.settings", Sample.settingsState),
         ]
         .compactMap { name, state in
             MemberRecord(state, Sample.n1).map {

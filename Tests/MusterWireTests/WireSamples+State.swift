@@ -94,7 +94,7 @@ extension Sample {
     static let events =
         firstEvents + laterEvents + seatEvents + historyEvents + spaceEvents + logEvents
         + inventoryEvents + gateEvents + permitEvents + copyEvents + authorityEvents
-        + endOfRisks + listEvents + claimEvents
+        + endOfRisks + listEvents + claimEvents + settingsEvents
     static let logEvents: [Event] = [.node(.logAccepted(n3))]
 
     /// The events of the first release. Their golden file never changes.

@@ -28,11 +28,11 @@ package protocol Executor: Sendable {
     /// - Parameter overwrites: whether an entry that somebody has changed is overwritten.
     func updateAddress(overwrites: Bool) async -> CommandOutcome
 
-    /// Why `startMember` would fail on this blank node; empty if no reason is known. It changes
-    /// nothing. `StartCheck` says when it is called.
+    /// What `startMember` would lead to on this blank node. It changes nothing.
+    /// `StartCheck` says when it is called.
     ///
     /// - Parameter seen: the newest observation.
-    func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem]
+    func checkStart(after seen: NodeObservation) async -> StartProspect
 
     /// Asks the engine's own check whether a server may go away now. It changes nothing.
     ///
@@ -69,7 +69,7 @@ extension Executor {
     }
 
     /// An executor whose servers can always start.
-    package func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem] { [] }
+    package func checkStart(after seen: NodeObservation) async -> StartProspect { StartProspect() }
 
     /// The result of a check that the node's server has not answered in time.
     ///

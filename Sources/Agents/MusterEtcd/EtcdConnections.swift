@@ -1,6 +1,6 @@
 /// The members to which a server has a connection, according to its metrics.
 ///
-/// All members keep connections to each other, and close one that has been silent for five seconds.
+/// All members keep connections to each other, but may miss that one is dead: see `EtcdFollowerLinks`.
 struct EtcdConnections {
     private var connected: Set<UInt64> = []
 

@@ -29,6 +29,9 @@ struct EtcdData: Hashable, Sendable {
     /// The members whose data a running etcd uses.
     var runningOwners: [Owner] { logs.values.filter { $0.isInUse == true }.compactMap(\.owner) }
 
+    /// The paths of the folders with a database and its snapshots.
+    var snapshotFolders: [String] { folders.map { "\(path)/\(EtcdPlace(folder: $0).member)/snap" } }
+
     /// The members whose data is here. Copies count too.
     var owners: Set<Owner> { Set(logs.values.compactMap(\.owner)) }
 

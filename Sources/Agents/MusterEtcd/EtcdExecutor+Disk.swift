@@ -22,6 +22,8 @@ extension EtcdExecutor {
             seen.problems.append(problem)
         }
         seen.isBasedOnDiskFiles = true
+        // The next start may have other settings than the last one.
+        seen.settings = seen.settings ?? []
         return seen
     }
 

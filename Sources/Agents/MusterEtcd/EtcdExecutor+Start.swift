@@ -1,5 +1,5 @@
 package import MusterAgent
-package import MusterModel
+internal import MusterModel
 
 // Whether the etcd of a blank node could start. etcd adds a member before its server starts, and adds
 // none while a voter is away. So the old member of a replacement may have left by then.
@@ -19,16 +19,18 @@ extension EtcdExecutor {
     }
 
     /// As `Executor` has it: the addresses, the way to the other members, and the hooks.
-    package func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem] {
+    package func checkStart(after seen: NodeObservation) async -> StartProspect {
         guard let hooks = await localHooks() else {
-            return [
+            return StartProspect([
                 NodeProblem(
                     .hookMissing, kind: "noHooks",
                     "the agent has no hooks, so it cannot start etcd",
                     advice: Self.adviceWithoutHooks)
-            ]
+            ])
         }
-        if !hooks.missing(["startMember"]).isEmpty { return hooks.missing(Self.programs) }
+        if !hooks.missing(["startMember"]).isEmpty {
+            return StartProspect(hooks.missing(Self.programs))
+        }
         var problems = [
             await addressProblem(options.peer, "--etcd-peer"),
             await addressProblem(options.endpoint, "--etcd"),
@@ -44,7 +46,8 @@ extension EtcdExecutor {
         if let version = await clusterVersion() {
             variables.append("MUSTER_ETCD_CLUSTER_VERSION=\(version)")
         }
-        return problems + (await hooks.with(variables).problemsAtStart(after: seen))
+        let prospect = await hooks.with(variables).checkStart(after: seen)
+        return StartProspect(problems + prospect.problems, settings: prospect.settings)
     }
 
     /// The variables of the hooks `startMember` and `checkStart`.

@@ -23,6 +23,7 @@ package final class EtcdExecutor: Executor {
     let peerCertificates: EtcdPeerCertificates
     let readdition = EtcdReadditionCheck()
     private let peerPorts = EtcdPeerPorts()
+    private let followerLinks: EtcdFollowerLinks
     let state = Mutex(State())
 
     struct State {
@@ -59,6 +60,7 @@ package final class EtcdExecutor: Executor {
         revisions = EtcdRevisionCheck(client, endpoint: options.endpoint)
         vote = EtcdVoteCheck(client, options, folder)
         peerCertificates = EtcdPeerCertificates(options)
+        followerLinks = EtcdFollowerLinks(options)
         let past = EtcdPast(in: folder.path)
         let start = EtcdStart(in: folder.path)
         state.withLock { ($0.past, $0.saved, $0.start) = (past, past, start) }
@@ -91,9 +93,16 @@ package final class EtcdExecutor: Executor {
         let boot = EtcdStart.Boot.now
         guard let metrics = try? await metrics() else { return }
         if boot == .now { seen.serverStart = await serverStart(metrics, boot) }
+        seen.settings = EtcdSettings.ofMember(release: view.own.version, metrics: metrics)
         guard let connections = EtcdConnections(metrics: metrics) else { return }
-        seen.reached = view.others.filter(connections.includes).map(view.node(of:))
-        seen.unreached = view.others.filter { !connections.includes($0) }.map(view.node(of:))
+        let cutOff = followerLinks.cutOffMembers(in: view)
+        for member in view.others {
+            if connections.includes(member), !cutOff.contains(member.id) {
+                seen.reached.append(view.node(of: member))
+            } else {
+                seen.unreached.append(view.node(of: member))
+            }
+        }
     }
 
     /// The number of the server's present start; nil if it is not known now.
@@ -143,7 +152,7 @@ package final class EtcdExecutor: Executor {
             {
                 seen.problems.append(problem)
             }
-            if !me.isLearner, let problem = vote.problem(ofListedVoter: own) {
+            if !me.isLearner, let problem = vote.problem(ofOwnVoterIn: view) {
                 seen.problems.append(problem)
             }
         }

@@ -99,8 +99,8 @@ package final class EtcdNode: Executor {
     }
 
     /// As `Executor` has it.
-    package func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem] {
-        await etcd.problemsAtStart(after: seen)
+    package func checkStart(after seen: NodeObservation) async -> StartProspect {
+        await etcd.checkStart(after: seen)
     }
 
     /// As `Executor` has it.

@@ -5,7 +5,7 @@ internal import MusterModel
 ///
 /// etcd has no check of its own. The agent refuses for two reasons that Muster's proof cannot see:
 ///
-/// - A peer certificate has expired, so the server could not connect again after a restart.
+/// - A peer certificate has expired or is not trusted, so the server could not connect again after a restart.
 /// - The remaining majority would rest on votes that are not proved. `EtcdVoteCheck` explains why etcd's list is no proof.
 ///
 /// In all other cases, Muster's proof decides alone.

@@ -2,11 +2,11 @@ internal import MusterAgent
 internal import MusterModel
 internal import Synchronization
 
-/// When do the certificates expire that the members present to each other?
+/// Would the members still accept the certificates that they present to each other?
 ///
 /// etcd checks a certificate only when a connection begins. A cluster therefore keeps working with expired
 /// ones, but a server that restarts cannot connect again. etcd reads the files for each connection, so a
-/// renewal needs no restart.
+/// renewal needs no restart. It reads the trusted authorities only at its start.
 final class EtcdPeerCertificates: Sendable {
     private let options: EtcdOptions
     /// The last look at the certificate of the node's own server.
@@ -51,39 +51,55 @@ final class EtcdPeerCertificates: Sendable {
             advice: "renew the certificate in etcd's --peer-cert-file; \(Self.renewal)")
     }
 
-    /// Why the node's server could not open its connections again after a restart; nil if no expired
+    /// Why the node's server could not open its connections again after a restart; nil if no
     /// certificate prevents that.
     ///
     /// - Parameter connected: the members to which the server has a connection now.
     func reasonAgainstRestart(in view: EtcdView, connected: [EtcdMember]) async -> String? {
         guard let me = view.me, !connected.isEmpty else { return nil }
-        let expired = await withTaskGroup(of: String?.self) { group in
+        let presented = await withTaskGroup(of: (String, PresentedCertificate?).self) { group in
             for member in [me] + connected {
                 let urls = member.id == me.id ? [options.peer] : member.peers
                 let name = view.node(of: member).text
-                group.addTask { await self.haveExpired(at: urls) ? name : nil }
+                group.addTask { (name, await self.longestLasting(at: urls)) }
             }
-            var names: [String] = []
-            for await case let name? in group { names.append(name) }
-            return names.sorted()
+            var found: [String: PresentedCertificate] = [:]
+            for await (name, certificate) in group { found[name] = certificate }
+            return found
         }
-        if expired.isEmpty { return nil }
-        let names = expired.joined(separator: " ")
-        let cause =
-            expired.count == 1
-            ? "the peer certificate of \(names) has expired; renew it"
-            : "the peer certificates of \(names) have expired; renew them"
-        return
-            "\(view.node(of: me)) could not connect again after a restart, because \(cause) first"
+        let node = view.node(of: me).text
+        return (Self.expiry(among: presented) ?? Self.distrust(of: node, among: presented)).map {
+            "\(node) could not connect again after a restart, because \($0)"
+        }
     }
 
-    /// Whether a member presents an expired certificate, and no valid one at another of its URLs.
-    private func haveExpired(at urls: [String]) async -> Bool {
-        var found: [Duration] = []
+    private static func expiry(among presented: [String: PresentedCertificate]) -> String? {
+        let expired = presented.filter { $0.value.timeLeft < .zero }.keys.sorted()
+        if expired.isEmpty { return nil }
+        let names = expired.joined(separator: " ")
+        return expired.count == 1
+            ? "the peer certificate of \(names) has expired; renew it first"
+            : "the peer certificates of \(names) have expired; renew them first"
+    }
+
+    /// The node's own list of authorities does not count, because a restart reads it again.
+    private static func distrust(of node: String, among presented: [String: PresentedCertificate])
+        -> String?
+    {
+        guard let own = presented[node] else { return nil }
+        let refusing = presented.filter { $0.key != node && $0.value.refuses(own) }.keys.sorted()
+        if refusing.isEmpty { return nil }
+        return
+            "it shares no trusted authority of peer certificates with \(refusing.joined(separator: " ")); "
+            + "go back to the earlier certificates, and first restart each member with both authorities in its --peer-trusted-ca-file"
+    }
+
+    private func longestLasting(at urls: [String]) async -> PresentedCertificate? {
+        var found: [PresentedCertificate] = []
         for url in urls {
-            if let left = await timeLeft(at: url, limit: options.limit) { found.append(left) }
+            if let one = await certificate(at: url, limit: options.limit) { found.append(one) }
         }
-        return found.max().map { $0 < .zero } ?? false
+        return found.max { $0.timeLeft < $1.timeLeft }
     }
 
     /// A certificate near its end is looked at more often, so that its renewal is noticed soon.
@@ -92,18 +108,18 @@ final class EtcdPeerCertificates: Sendable {
             let isNearEnd = last.timeLeft.map { $0 < ageMax } ?? false
             if now - last.at < (isNearEnd ? Self.shortInterval : ageMax) { return last.timeLeft }
         }
-        let left = await timeLeft(at: options.peer, limit: options.limit / 2)
+        let left = await certificate(at: options.peer, limit: options.limit / 2)?.timeLeft
         last.withLock { $0 = (now, left) }
         return left
     }
 
-    /// Nil if the URL presents no certificate whose end matters.
-    private func timeLeft(at url: String, limit: Duration) async -> Duration? {
+    /// Nil if the URL presents no certificate that members verify.
+    private func certificate(at url: String, limit: Duration) async -> PresentedCertificate? {
         guard let place = HTTPPlace(url), place.scheme == "https",
             let found = await PresentedCertificate.find(
                 at: place, limit: limit, security: options.security)
         else { return nil }
         // With --peer-auto-tls, etcd signs its own certificates, and no member verifies them.
-        return found.subject == "/O=etcd" && found.issuer == found.subject ? nil : found.timeLeft
+        return found.subject == "/O=etcd" && found.issuer == found.subject ? nil : found
     }
 }

@@ -58,12 +58,18 @@ final class EtcdVoteCheck: Sendable {
         return found
     }
 
-    /// The problem if the member is known to have no vote. Begins a check if nothing is known yet.
-    func problem(ofListedVoter member: UInt64) -> NodeProblem? {
-        guard let answer = answers.withLock({ $0[member] }) else {
-            background.beginIfDue { [self] in _ = await vote(of: member) }
-            return nil
+    /// The problem if the node's own member is known to have no vote, or if the agent could prove no majority
+    /// before its stop. Begins a check unless the files have answered.
+    func problem(ofOwnVoterIn view: EtcdView) -> NodeProblem? {
+        let member = view.own.member
+        let answer = answers.withLock { $0[member] }
+        let lacksProof = answer == .presumed && needsFiles(view)
+        if answer == nil || lacksProof {
+            background.beginIfDue { [self] in
+                if let found = await examine(member) { answers.withLock { $0[member] = found } }
+            }
         }
+        if lacksProof { return problemOfUnreadableFiles }
         if answer != .missing { return nil }
         let (node, cluster) = (folder.mark.identity.node, folder.mark.cluster)
         return NodeProblem(
@@ -72,6 +78,20 @@ final class EtcdVoteCheck: Sendable {
             advice:
                 "to let it join again as a new member, run `muster replace \(node) --with \(node) --cluster \(cluster)`"
         )
+    }
+
+    /// Founders are known to vote. A stop needs two such voters besides the server that stops.
+    private func needsFiles(_ view: EtcdView) -> Bool {
+        let voters = view.members.filter { !$0.isLearner }.map(\.id)
+        let founders = EtcdFounders.among(voters, of: view.own.cluster)
+        return voters.count > 2 && founders.count { $0 != view.own.member } < 2
+    }
+
+    private var problemOfUnreadableFiles: NodeProblem {
+        NodeProblem(
+            .other, kind: "votesUnproved", group: options.group,
+            "its agent does not find in etcd's files which members vote, so it will refuse a permit to stop this node",
+            advice: "run the agent as etcd's user, with etcd's data directory as its --data")
     }
 
     /// Nil if that cannot be told now.
@@ -106,14 +126,10 @@ final class EtcdVoteCheck: Sendable {
     /// Nil if the agent cannot read the server's files.
     private func role(of member: UInt64, onDiskOf status: EtcdStatus) async -> EtcdRaftRole? {
         await BlockingThread.run { [folder] in
-            guard let disk = try? EtcdDisk(in: folder.path, of: folder.mark),
-                let place = disk.place,
-                disk.owner?.member == status.member
-            else { return nil }
+            guard let files = EtcdRaftFiles(of: status.member, in: folder) else { return nil }
             // The caller has another source.
             return try? EtcdRaftRole(
-                of: member, snapshots: "\(folder.path)/\(place.member)/snap",
-                log: "\(folder.path)/\(place.logFolder)",
+                of: member, snapshots: files.snapshots, log: files.log,
                 updateSpoilsLearner: Self.updateSpoilsLearner(status))
         }
     }

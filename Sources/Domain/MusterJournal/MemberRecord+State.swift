@@ -26,13 +26,14 @@ extension MemberRecord {
         removalDue = known.removal?.due
         // A refused join does not matter after a request has added the node.
         let isIn = membership != .known && membership != .removed
-        let ofJoining: [Refusal.Code] = [.notListed, .tombstoned, .learnerSlot]
+        let ofJoining: [Refusal.Code] = [.notListed, .tombstoned, .learnerSlot, .unfit]
         let refused = state.refusalStillInEffect(of: node).flatMap {
             isIn && ofJoining.contains($0.code) ? nil : $0
         }
         refusal = known.conflict ?? refused
         isStopping = known.stopAnnounced
         problems = known.problems
+        settings = known.settings
         inventory = state.inventory(of: known)
         question = state.stopQuestion(for: node)
         permits = known.permits?.all.map { KnownPermit($0, of: node) } ?? []

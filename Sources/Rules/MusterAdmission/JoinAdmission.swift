@@ -18,6 +18,7 @@ package import MusterVerdicts
 /// | it is about | add it to |
 /// |---|---|
 /// | the node, its disk or its address | `refusalIfNodeIsUnfit` |
+/// | a setting of the engine | nothing: the agent reports it, and `NewcomerFitness` compares it |
 /// | the role that the node wants in a group | `refusalIfRoleIsUnavailable` |
 /// | only what automation may do by itself | `refusalByJoinPolicy` |
 /// | only clusters that place replicas | `PlacedReplicas.refusalToJoin` in `MusterAllocator` |

@@ -1,4 +1,5 @@
 package import MusterModel
+internal import MusterSafety
 internal import MusterState
 package import MusterVerdicts
 
@@ -17,7 +18,7 @@ package struct SuccessorAdmission: RuleComponent {
     /// The best other node to replace a member; nil if there is none. The preferences are, in this
     /// order:
     ///
-    /// 1. The node can start its server.
+    /// 1. The node can start its server, and its settings fit.
     /// 2. No group's majority would depend on the node's zone.
     /// 3. The node is already a learner of the member's groups.
     /// 4. The node has the lowest name.
@@ -32,6 +33,7 @@ package struct SuccessorAdmission: RuleComponent {
         }
         let ableToStart = fit.filter {
             nodes.problemPreventingStart(of: $0, insteadOf: node) == nil
+                && nodes[$0].flatMap { NewcomerFitness(situation).refusal(of: $0) } == nil
         }
         let eligible = ableToStart.isEmpty ? fit : ableToStart
         let zoneSafe = eligible.filter { !wouldMakeQuorumDependOnZone($0, insteadOf: node) }

@@ -31,13 +31,16 @@ package struct Joins: ComponentWithAllocator {
             !change.isStalled
         {
             if change.kind == .join && change.role == role {
-                return request.acceptanceEvents(joiningChangeOf: node)
+                return request.overrides.contains(.settings)
+                    ? NodeChange(allocator, change).eventsAttachingRequest(request)
+                    : request.acceptanceEvents(joiningChangeOf: node)
             }
             throw RefusalError(.busy(node, with: change, at: now))
         }
         if !nodeState.agent.isHeard { throw RefusalError(.nodeDown(node)) }
         try throwIfRefused(
-            refusalToJoin(nodeState, as: role, in: selection) ?? strategy.refusalIfViewsAreUnusable)
+            refusalToJoin(nodeState, as: role, in: selection, overriding: request.overrides)
+                ?? strategy.refusalIfViewsAreUnusable)
         if groups.isEmpty { throw RefusalError(.noLeader(Term(0))) }
         var join = Change(
             .join, of: node, on: nodeState.identity.store, role: role, because: .request,
@@ -125,12 +128,16 @@ package struct Joins: ComponentWithAllocator {
         return eventsToStart(updated, with: wanted, clearsDisk: clears)
     }
 
-    private func refusalToJoin(_ nodeState: NodeState, as role: Role, in selection: GroupSelection)
+    private func refusalToJoin(
+        _ nodeState: NodeState, as role: Role, in selection: GroupSelection,
+        overriding overrides: [Request.Override] = []
+    )
         -> Refusal?
     {
         let (admission, node) = (JoinAdmission(situation), nodeState.identity.node)
         return admission.refusalIfNodeIsUnfit(nodeState) ?? strategy.refusalToJoin(node, as: role)
             ?? admission.refusalIfRoleIsUnavailable(role, of: node, in: selection)
+            ?? NewcomerFitness(situation).refusal(of: nodeState, overriding: overrides)
     }
 
     /// The events that start a join. The disk is cleared first if `clearsDisk` is set or the disk

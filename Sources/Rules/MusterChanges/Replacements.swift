@@ -41,7 +41,7 @@ package struct Replacements: ComponentWithAllocator {
             if owner == node && change.kind == .replace && !change.isStalled,
                 successor == nil || successor == change.joiningNode.node
             {
-                return request.risks.isEmpty
+                return request.risks.isEmpty && !request.overrides.contains(.settings)
                     ? request.acceptanceEvents(joiningChangeOf: node)
                     : NodeChange(allocator, change).eventsAttachingRequest(request)
             }
@@ -176,6 +176,8 @@ package struct Replacements: ComponentWithAllocator {
             let successor = nodes[name]
         else { throw RefusalError(.noReplacement(node)) }
         try throwIfRefused(successorAdmission.refusalIfUnfit(successor, for: node))
+        try throwIfRefused(
+            NewcomerFitness(situation).refusal(of: successor, overriding: request?.overrides ?? []))
         if let refusal = successorAdmission.refusalIfHeldOrFlapping(name, for: node),
             !(request?.overrides.contains { $0 == refusal.override } ?? false)
         {

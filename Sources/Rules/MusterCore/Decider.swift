@@ -116,6 +116,7 @@ struct Decider: ComponentWithAllocator {
                     in: report, appendedAt: appendedAt), at: 0)
             events += nodeReports.eventsForChangedSizes(in: report, after: events)
             events += nodeReports.eventsForChangedInventory(in: report)
+            events += nodeReports.eventsForChangedSettings(in: report)
             events += LostPermits(situation).events(for: report)
             return events
         case .groupDeleted(let identity, let group, let reported):

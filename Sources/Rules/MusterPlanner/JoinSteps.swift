@@ -13,8 +13,8 @@ struct JoinSteps: PlannerComponent {
     private var stepCommands: StepCommands { StepCommands(context) }
     private var newcomerData: NewcomerData { NewcomerData(context) }
 
-    /// The refusal if the joining node has an invalid identity, misses last copies of data, or
-    /// leads a separate group. Steps that remove the node are not affected.
+    /// The refusal if the joining node has an invalid identity, misses last copies of data, leads a
+    /// separate group, or has unfit settings. Steps that remove the node are not affected.
     var refusalIfNewcomerIsInvalid: Refusal? {
         guard options.addsNewMember, step.name == .clear || step.name.isEntry,
             let nodeState = nodes[node], nodeState.identity.store == store
@@ -23,6 +23,13 @@ struct JoinSteps: PlannerComponent {
             ?? ProtectedCopies(situation)
             .refusalIfLastCopiesAreMissing(on: node, accepting: stepCommands.risksAcceptedForNode)
             ?? group.flatMap { cluster.strayView(node, in: $0) }?.refusal(of: node)
+            ?? refusalIfSettingsDoNotFit(nodeState)
+    }
+
+    /// A server that has started has done its harm, and may be about to add itself.
+    private func refusalIfSettingsDoNotFit(_ nodeState: NodeState) -> Refusal? {
+        guard [.seed, .start, .learner].contains(step.name), !step.added else { return nil }
+        return NewcomerFitness(situation).refusal(of: nodeState, overriding: options.overrides)
     }
 
     func verdictCopyingData() throws(RefusalError) -> Verdict {

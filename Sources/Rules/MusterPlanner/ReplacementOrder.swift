@@ -93,6 +93,7 @@ struct ReplacementOrder: PlannerComponent {
         else { return .nodeDown(in: group, name) }
         if name == node { return nil }
         if let refusal = ChangeConditions(observedGroup).refusalIfCannotStart(name, insteadOf: node)
+            ?? NewcomerFitness(situation).refusal(of: nodeState, overriding: options.overrides)
         {
             return refusal
         }

@@ -113,6 +113,9 @@ package struct NodeReports: RuleComponent {
             events +=
                 LastCopyGuard(situation, of: node)?.events(afterStartOn: up.identity.store) ?? []
         }
+        if !up.settings.isEmpty {
+            events.append(.node(.settingsChanged(node, up.settings.limited)))
+        }
         if !up.problems.isEmpty {
             let before = replaced == nil ? nodes[node]?.problems ?? [] : []
             let problems = up.problems.limited.begun(at: min(appendedAt, now), after: before)
@@ -255,5 +258,13 @@ package struct NodeReports: RuleComponent {
             + reported.ids.filter { $0.store == store }.prefix(1)
         return reported == before
             ? [] : [.node(.inventoryChanged(nodeState.identity.node, reported))]
+    }
+
+    /// Rule 1.14: the event if the settings of the node have changed.
+    package func eventsForChangedSettings(in report: GroupsReport) -> [Event] {
+        guard let reported = report.settings?.limited,
+            let nodeState = nodes.stateIfCurrent(report.observer), reported != nodeState.settings
+        else { return [] }
+        return [.node(.settingsChanged(report.observer.node, reported))]
     }
 }

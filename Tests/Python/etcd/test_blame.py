@@ -36,10 +36,10 @@ class CertifiedPeers(Members):
     def openssl(self, *words):
         subprocess.run(["openssl", *words], check=True, capture_output=True, cwd=self.folder, timeout=PATIENCE)
 
-    def certify(self, server, days):
+    def certify(self, server, days, authority="ca"):
         """Replaces the server's certificate. With -1 days, it has expired."""
-        self.openssl("x509", "-req", "-in", "peer.csr", "-CA", "ca.pem", "-CAkey", "ca.key", "-days", str(days), "-extfile", "san",
-                     "-out", "new.pem")
+        self.openssl("x509", "-req", "-in", "peer.csr", "-CA", f"{authority}.pem", "-CAkey", f"{authority}.key", "-days", str(days),
+                     "-extfile", "san", "-out", "new.pem")
         (self.folder / "new.pem").replace(self.folder / f"{server.name}.pem")
 
 
@@ -288,6 +288,27 @@ class PeerCertificateTests(BlameCase):
         wait_for("the renewal is enough", lambda: not self.causes("outage", "problem"))
         self.muster.wait("kv", "group/etcd=healthy")
         self.muster.run("hold", other.name, "--until-back")
+
+    def test_a_member_may_stop_with_a_new_authority_only_after_the_others_trust_it(self):
+        for subject in ("/CN=new", "/CN=authority"):
+            self.etcd.openssl("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", "next.key", "-out", "next.pem", "-subj", subject)
+            self.etcd.certify(self.follower, days=90, authority="next")
+            answer = self.muster.run("permit", self.follower.name, "--name", "early", check=False)
+            self.assertIn("shares no trusted authority", answer.stdout + answer.stderr)
+        self.etcd.certify(self.follower, days=90)
+        with open(self.etcd.folder / "ca.pem", "a") as bundle:
+            bundle.write((self.etcd.folder / "next.pem").read_text())
+        for server in self.etcd.servers:
+            self.restart_with_permit(server)
+        self.etcd.certify(self.follower, days=90, authority="next")
+        self.restart_with_permit(self.follower)
+
+    def restart_with_permit(self, server):
+        self.muster.run("permit", server.name, "--name", "authority", "--wait")
+        self.etcd.kill(server)
+        server.start(self.etcd.servers, "existing")
+        wait_for("it has returned", server.is_healthy)
+        self.muster.run("finish", server.name, "--name", "authority", "--settle", "0s")
 
 
 class UnverifiedCertificateTests(BlameCase):

@@ -228,6 +228,8 @@ class ReturningDiskTests(unittest.TestCase):
                 answer = muster.run("hold", follower.name, "--until-back", check=False)
                 self.assertEqual(answer.returncode, 6 if is_refused else 0, answer)
                 self.assertEqual("would depend on e3" in answer.stdout + answer.stderr, is_refused, answer)
+                if is_refused:
+                    wait_for("status says so", lambda: "will refuse a permit" in muster.run("status", check=False).stdout)
 
     def add_updated_learner(self, etcd, *options):
         """Adds a listed voter without a vote, and returns it with its id. If it restarts from a snapshot, its metrics hide that too."""

@@ -140,6 +140,8 @@ class SystemdTests(SystemdCase):
         self.wait_for_report("e4", "needs TLS")
         self.assertEqual(self.members(), {"e1": True, "e2": True, "e3": True})
 
+        new.write("/etc/default/etcd", f"{TLS}\nETCD_QUOTA_BACKEND_BYTES=1000\n")
+        wait_for("the quota is refused", lambda: "quota-backend-bytes is 1000" in self.muster.run("add", "e4", "--dry-run", check=False).stdout)
         new.write("/etc/default/etcd", TLS)
         self.set_up(new, "e4", "--etcd-peer https://10.0.0.44:2380")
         self.wait_for_report("e4", "10.0.0.44 is not this machine")
@@ -149,6 +151,9 @@ class SystemdTests(SystemdCase):
         self.muster.request("replace", "e3", "--with", "e4")
         self.wait_for_voters("e1", "e2", "e4")
         self.assert_returns(new, "e4")
+        # The command of the guide on restarts.
+        new.run("""before=$(systemctl show -p InvocationID etcd@e4); systemctl try-restart etcd 'etcd@e4.*' &&
+                   test "$before" != "$(systemctl show -p InvocationID etcd@e4)" """)
 
         # A member that has lost its data does not start. It is replaced by itself.
         self.muster.run("configure", "--cluster", "kv", "--replacement", "act")

@@ -48,9 +48,9 @@ def library(package: str, oldest: str, newest: str) -> list[Release]:
 
 # The whole suites. Tests under systemd use the installed release, and some tests of RabbitMQ are about the store Mnesia.
 ETCD = ("etcd-two-of-five", "etcd-stories", "etcd-agents", "etcd-blame", "etcd-disks", "etcd-health", "etcd-keeper", "etcd-kept",
-        "etcd-operations", "etcd-permits", "etcd-returning-disks", "etcd-servers", "etcd-watch")
+        "etcd-operations", "etcd-permits", "etcd-returning-disks", "etcd-servers", "etcd-settings", "etcd-watch", "cut-link-etcd")
 RABBITMQ = ("rabbitmq-story", "rabbitmq-advice", "rabbitmq-copies")
-NATS = ("nats-story", "nats-copies", "nats-setups", "nats-stops")
+NATS = ("nats-story", "nats-consumers", "nats-copies", "nats-setups", "nats-stops")
 ZOOKEEPER = ("zookeeper-story", "zookeeper-catching-up", "zookeeper-setups", "zookeeper-stops")
 ETCD_SMOKE = ("etcd-stories:*a_leader_is_removed", "etcd-stories:*comes_back_with_an_empty_disk")
 
@@ -63,7 +63,7 @@ SYSTEMS = [
         fetched(fetching.etcd, "3.5.30", "Debian sid", *ETCD),
     ], """\
 The agent also knows the functions of 3.6, which is not tried. Beside a later release, `muster status` says that the
-agent does not know it.
+agent does not know it. A release that writes no `.snap` files cannot work: the agent [proves votes](guides/etcd-repairs.md#a-listed-voter-has-no-vote) with them.
 
 Use 3.5.31, 3.6.12 or later if you can. In earlier releases, `member update` turns a learner into a voter in the member
 list, but not in Raft. Muster never does that. Since 3.5.30 and 3.6.11, a group of four or more can get a new member
@@ -94,11 +94,14 @@ The step `rabbitmq-upgrade` upgrades running brokers from 4.1.3 to 4.2.5, and th
 broker lacks a function that the agent needs, `muster status` names it."""),
     System("NATS", [
         Release("2.9.10", "Debian 12", "nats", "nats-server"),
-        fetched(fetching.nats, "2.10.27", "Debian 13", "nats-story:*come_and_go*"),
+        fetched(fetching.nats, "2.10.27", "Debian 13", "nats-story:*come_and_go*", "nats-consumers"),
         fetched(fetching.nats, "2.15.1", "Debian sid", *NATS),
     ], """\
 Use 2.10.27 or later, because 2.9.10 can [lose a message](guides/nats-reference.md#replicas-with-different-messages).
-The lines between 2.10 and 2.15 are not tried. Nor are gateways, leaf nodes and logins with tokens or keys."""),
+The lines between 2.10 and 2.15 are not tried. Nor are gateways and leaf nodes.
+
+The hooks log in with a user and a password, so they cannot work with an operator and JWTs, or with a system account that has only NKeys.
+They cannot work with `handshake_first: true` either, because they await the server's greeting before TLS."""),
     System("ZooKeeper", [
         Release("3.8.0", "Debian 12", "zookeeper", "zookeeper"),
         fetched(fetching.zookeeper, "3.9.3", "Debian 13", "zookeeper-story:*come_and_go*"),

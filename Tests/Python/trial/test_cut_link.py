@@ -9,7 +9,7 @@ import unittest
 
 import pytest
 from fixtures.built import MUSTER, ROOT
-from fixtures.patience import wait_for
+from fixtures.patience import PATIENCE, wait_for
 from runner import apart
 
 from trial import machines
@@ -80,7 +80,7 @@ class CutLink:
             sentences = " ".join(self.link_problems())
             return all(self.engine.node(each) in sentences for each in (one, other))
 
-        wait_for("status names both followers", names_both, every=2)
+        wait_for("status names both followers", names_both, seconds=self.engine.link_grace + PATIENCE / 4, every=2)
         answer = self.hold(leader)
         self.assertEqual(answer.returncode, REFUSED, answer.stdout + answer.stderr)
         self.assertIn("quorumAfter", answer.stdout + answer.stderr)

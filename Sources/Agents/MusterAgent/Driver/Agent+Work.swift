@@ -217,7 +217,9 @@ extension Agent {
             } else if !seen.blank {
                 try await bind(seen)
             }
-            let atStart = await startCheck.problems(of: executor, after: seen)
+            let prospect = await startCheck.prospect(of: executor, after: seen)
+            seen.settings = prospect.settings ?? seen.settings
+            let atStart = prospect.problems
             seen.problems = atStart + seen.problems.filter { !atStart.contains($0.preventingStart) }
             let complete = await BlockingThread.run { [folder, dataWatch, mark, seen] in
                 var seen = seen

@@ -11,20 +11,21 @@ final class StartCheck: Sendable {
     static let interval = Duration.seconds(5)
 
     /// Nil while the node does not wait for a start.
-    private let last = Mutex<(at: Duration, problems: [NodeProblem])?>(nil)
+    private let last = Mutex<(at: Duration, prospect: StartProspect)?>(nil)
 
-    /// The problems that prevent the start.
-    func problems(of executor: any Executor, after seen: NodeObservation) async -> [NodeProblem] {
+    /// Empty unless the node waits for a start.
+    func prospect(of executor: any Executor, after seen: NodeObservation) async -> StartProspect {
         guard seen.blank, seen.groups.allSatisfy({ $0.state == .stopped }) else {
             last.withLock { $0 = nil }
-            return []
+            return StartProspect()
         }
         if let known = last.withLock({ $0 }), now - known.at < Self.interval {
-            return known.problems
+            return known.prospect
         }
-        let problems = await executor.problemsAtStart(after: seen).map(\.preventingStart)
-        last.withLock { $0 = (now, problems) }
-        return problems
+        var prospect = await executor.checkStart(after: seen)
+        prospect.problems = prospect.problems.map(\.preventingStart)
+        last.withLock { [prospect] in $0 = (now, prospect) }
+        return prospect
     }
 
     /// The reason why an observation failed. A node that cannot be observed cannot be checked, so it

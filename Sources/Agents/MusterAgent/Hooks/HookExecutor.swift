@@ -129,28 +129,36 @@ package struct HookExecutor: Executor {
 
     /// As `Executor` has it: the program that starts the server must exist, and the optional program
     /// `checkStart` must succeed.
-    package func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem] {
+    package func checkStart(after seen: NodeObservation) async -> StartProspect {
         let absent = missing(["startMember"])
-        if !absent.isEmpty { return absent }
+        if !absent.isEmpty { return StartProspect(absent) }
         let program: String
         do throws(LocalProblem) {
             // Never `default`: it may take an action that it does not know for a command.
-            guard let found = try folder.file("checkStart") else { return [] }
+            guard let found = try folder.file("checkStart") else { return StartProspect() }
             program = found
         } catch {
-            return [
+            return StartProspect([
                 NodeProblem(
                     .hookMissing, kind: "hookUnusable", about: ["checkStart"], error.description)
-            ]
+            ])
         }
         let known = memory.surroundings.withLock { $0 }
         let variables = HookCall.ofObservation(data: data, known) + ["MUSTER_ACTION=checkStart"]
-        let (end, errors) = await run(program, variables + own + extra, []) { _ in false }
-        if end == .exited(0) { return [] }
+        let lines = Mutex<[String]>([])
+        let (end, errors) = await run(program, variables + own + extra, []) { line in
+            lines.withLock { $0.append(line) }
+            return false
+        }
+        var prospect = StartProspect(printed: lines.withLock { $0 }, by: program)
+        if end == .exited(0) { return prospect }
         let said = errors.split(whereSeparator: \.isNewline).joined(separator: "; ")
         let isExplained = [.exited(75), .exited(78)].contains(end) && !said.isEmpty
         let ending = "\(program) \(end.sentence(limit: timeMax))" + (said.isEmpty ? "" : ": ")
-        return [NodeProblem(.other, kind: "startRefused", isExplained ? said : ending + said)]
+        prospect.problems = [
+            NodeProblem(.other, kind: "startRefused", isExplained ? said : ending + said)
+        ]
+        return prospect
     }
 
     /// As `Executor` has it: the optional program `checkStop` answers.

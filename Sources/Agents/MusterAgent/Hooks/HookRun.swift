@@ -9,6 +9,7 @@ internal import Synchronization
 /// receives SIGTERM and soon after SIGKILL.
 package struct HookRun: Sendable {
     var program: String
+    var arguments: [String] = []
     /// All environment variables, `NAME=VALUE`.
     var environment: [String]
     /// The standard input.
@@ -102,7 +103,7 @@ package struct HookRun: Sendable {
         do throws(ChildProcess.Problem) {
             // Its own process group, so that everything can be ended.
             let process = try ChildProcess.start(
-                [program], environment: environment, streams: theirs, in: .group)
+                [program] + arguments, environment: environment, streams: theirs, in: .group)
             for end in ours { _ = fcntl(end, F_SETFL, O_NONBLOCK) }
             return (
                 State(

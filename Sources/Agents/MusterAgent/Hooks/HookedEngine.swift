@@ -44,8 +44,8 @@ package struct HookedEngine: Executor {
     }
 
     /// As `Executor` has it.
-    package func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem] {
-        await engine.problemsAtStart(after: seen)
+    package func checkStart(after seen: NodeObservation) async -> StartProspect {
+        await engine.checkStart(after: seen)
     }
 
     /// As `Executor` has it.

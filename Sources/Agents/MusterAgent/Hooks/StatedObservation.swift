@@ -30,6 +30,7 @@ struct StatedObservation {
         plain.problems =
             try StatedProblem.problems(.alarm, in: object.member("alarms"))
             + StatedProblem.problems(.other, in: object.member("warnings"))
+        plain.settings = try object.member("settings").map([EngineSetting].init(reading:))
         plain.space = try object.member("space").map(DiskSpace.init(reading:))
         plain.sizes = try object.member("sizes").map([ReplicaSize].init(reading:)) ?? []
         plain.copies = try object.member("copies").map([CopyProgress].init(reading:)) ?? []

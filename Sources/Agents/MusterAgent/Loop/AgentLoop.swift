@@ -15,7 +15,7 @@ internal import MusterWire
 /// | `FactOutbox`, `EvidenceSender` | Which messages may be sent now? |
 /// | `NodeAnnouncer` | How does the manager learn of this start and its groups? |
 /// | `GroupReporter`, `LeadershipCheck` | Which groups must be reported as facts? |
-/// | `ProblemReporter`, `InventoryReporter`, `SpaceReporter` | What else must be reported? |
+/// | `ProblemReporter`, `InventoryReporter`, `SettingsReporter`, `SpaceReporter` | What else must be reported? |
 /// | `LinkWatch` | Which running members can the server not reach? |
 /// | `MembersView` | What has the manager published about the nodes? |
 /// | `IdentityCheck` | Does the manager still take this process for the node? |
@@ -81,6 +81,7 @@ package struct AgentLoop: Sendable {
     private var problemReporter = ProblemReporter()
     private var linkWatch = LinkWatch()
     private var inventoryReporter = InventoryReporter()
+    private var settingsReporter = SettingsReporter()
     private var spaceReporter: SpaceReporter
     private var stopAnswers = StopAnswers()
     private var permitMemory: PermitMemory
@@ -308,7 +309,7 @@ package struct AgentLoop: Sendable {
         case .commandOutcome(let id):
             commands.outcomeWasAcknowledged(id, brokerTime: brokerClock.latest(now), &effects)
         case .permits: if ownRecord?.question != nil { heartbeatDue = now }
-        case .groupList, .problems, .space, .inventory, .other: break
+        case .groupList, .problems, .space, .inventory, .settings, .other: break
         }
     }
 
@@ -445,6 +446,8 @@ package struct AgentLoop: Sendable {
             [brokenLinks].compactMap(\.self) + observation.problems, returned: linkWatch.returned)
         if let record = ownRecord {
             reportInventory(observation, ownRecord: record)
+            settingsReporter.reportIfChanged(
+                observation, after: record, by: identity, now: now, &outbox)
             repeatWhatManagerLacks(observation, ownRecord: record)
         }
         if observation.groups.isEmpty || outbox.contains(.permits) { return }

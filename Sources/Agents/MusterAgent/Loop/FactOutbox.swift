@@ -56,6 +56,7 @@ package struct FactOutbox: Sendable {
         /// The space of the disk, or sizes of replicas.
         case space
         case inventory
+        case settings
         case other
     }
 
@@ -122,7 +123,7 @@ package struct FactOutbox: Sendable {
         case .nodeUp: return !contains(.groupList) && !contains(.permits)
         // A manager ignores reports about groups that the node does not list.
         case .groupReport: return isNodeAnnounced && !containsAnnouncement && !contains(.permits)
-        case .commandOutcome, .space, .inventory, .other: return isNodeAnnounced
+        case .commandOutcome, .space, .inventory, .settings, .other: return isNodeAnnounced
         }
     }
 

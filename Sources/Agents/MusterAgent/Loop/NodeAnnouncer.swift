@@ -122,6 +122,7 @@ package struct NodeAnnouncer: Sendable {
             engine: observation.engine, address: settings.address, zone: settings.zone,
             groupsVersion: groupsVersion, groups: observation.list)
         up.problems = observation.problems.filter(\.preventsStart).limited
+        up.settings = observation.settings?.limited ?? []
         return up
     }
 }

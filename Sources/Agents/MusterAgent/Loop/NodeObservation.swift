@@ -20,6 +20,8 @@ package struct NodeObservation: Hashable, Sendable {
     /// The groups whose replicas the engine places itself, with one entry per group; nil if they
     /// are not known now.
     package var protected: [ProtectedGroups]?
+    /// The settings in which servers have to agree; nil if they are not known now.
+    package var settings: [EngineSetting]?
     /// Differs after each start of the node's server; nil if it is not known now.
     package var serverStart: UInt64?
     /// What is wrong with the node now.

@@ -14,6 +14,23 @@ package struct PresentedCertificate: Sendable {
     /// The names in OpenSSL's short form, such as `/O=example/CN=e1`.
     package let subject: String
     package let issuer: String
+    /// The subjects and issuers of its whole chain.
+    private let namesInChain: [String]
+    /// The id of the key that has signed it; empty if it states none.
+    private let issuerKey: [UInt8]
+    /// The names of the authorities whose clients the server accepts; empty if it does not ask for certificates.
+    private let acceptedAuthorities: [String]
+
+    /// Whether this server is known to refuse the other's certificate.
+    package func refuses(_ other: Self) -> Bool {
+        if acceptedAuthorities.isEmpty { return false }
+        let matching = acceptedAuthorities.filter(other.namesInChain.contains)
+        // A new authority often has the name of the old one. A server that knows both lists that name twice.
+        let isNamesake =
+            issuer == other.issuer && !issuerKey.isEmpty && !other.issuerKey.isEmpty
+            && issuerKey != other.issuerKey
+        return matching.isEmpty || isNamesake && matching == [issuer]
+    }
 
     /// Nil if the server presents none within the limit.
     package static func find(at place: HTTPPlace, limit: Duration, security: TLSFiles) async
@@ -49,7 +66,20 @@ package struct PresentedCertificate: Sendable {
         return Self(
             timeLeft: .seconds(Int(days) * 86400 + Int(seconds)),
             subject: text(of: X509_get_subject_name(certificate)),
-            issuer: text(of: X509_get_issuer_name(certificate)))
+            issuer: text(of: X509_get_issuer_name(certificate)),
+            namesInChain: items(of: chain).flatMap {
+                [text(of: X509_get_subject_name($0)), text(of: X509_get_issuer_name($0))]
+            },
+            issuerKey: X509_get0_authority_key_id(certificate).map {
+                Array(
+                    UnsafeBufferPointer(
+                        start: ASN1_STRING_get0_data($0), count: Int(ASN1_STRING_length($0))))
+            } ?? [],
+            acceptedAuthorities: items(of: SSL_get0_peer_CA_list(session)).map(text))
+    }
+
+    private static func items(of list: OpaquePointer?) -> [OpaquePointer] {
+        (0..<max(0, OPENSSL_sk_num(list))).compactMap { OpaquePointer(OPENSSL_sk_value(list, $0)) }
     }
 
     /// Returns when the handshake has succeeded or failed, or when the time is over.

@@ -9,7 +9,7 @@ package protocol ServerControl: Sendable {
     func missing(_ names: [String]) -> [NodeProblem]
 
     /// As `Executor` has it.
-    func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem]
+    func checkStart(after seen: NodeObservation) async -> StartProspect
 
     /// Carries out `startMember`, `stopMember` or `prepareNode`.
     func carryOutHere(_ work: Work, progress: @escaping @Sendable (CopyProgress) -> Void) async

@@ -14,6 +14,8 @@ package struct SupervisorOrders: ServerControl {
     /// The supervisor gives `stop` this name when the server has ended.
     private let stopped: SupervisorFile
     private var variables: [String] = []
+    /// The settings with which the supervisor would start the server.
+    package var settings: @Sendable () async -> [EngineSetting]? = { nil }
 
     package init(in folder: String) {
         let heading = "An order of Muster's agent for its server."
@@ -38,7 +40,9 @@ package struct SupervisorOrders: ServerControl {
     package func missing(_ names: [String]) -> [NodeProblem] { [] }
 
     /// The supervisor has checked the program at its own start.
-    package func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem] { [] }
+    package func checkStart(after seen: NodeObservation) async -> StartProspect {
+        StartProspect(settings: await settings())
+    }
 
     /// As `ServerControl` has it.
     package func carryOutHere(_ work: Work, progress: @escaping @Sendable (CopyProgress) -> Void)

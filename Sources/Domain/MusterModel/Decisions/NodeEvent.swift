@@ -12,6 +12,7 @@ package enum NodeEvent: Hashable, Sendable {
     indirect case spaceObserved(NodeID, DiskSpace?)
     /// The ids of its members, and its protected groups.
     indirect case inventoryChanged(NodeID, Inventory)
+    indirect case settingsChanged(NodeID, [EngineSetting])
     /// The complete list of its earlier disks that have last copies; empty: none any more.
     indirect case copiesMissed(NodeID, [LastCopies.Disk])
     /// A person has accepted the loss of last copies on its disks.
@@ -85,7 +86,8 @@ package enum NodeEvent: Hashable, Sendable {
             .released(let node, _, _), .holdEnded(let node, _, _), .joinRefused(let node, _, _),
             .joined(let node),
             .removed(let node, _, _), .forgotten(let node), .spaceObserved(let node, _),
-            .inventoryChanged(let node, _), .copiesMissed(let node, _), .copiesGivenUp(let node, _),
+            .inventoryChanged(let node, _), .settingsChanged(let node, _),
+            .copiesMissed(let node, _), .copiesGivenUp(let node, _),
             .acceptedRisksEnded(let node):
             (node, nil)
         }

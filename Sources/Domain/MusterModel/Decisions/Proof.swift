@@ -112,6 +112,7 @@ package struct Proof: Hashable, Sendable {
         case .held: "although \(node.text) is held"
         case .protected: "although protected groups need \(node.text)"
         case .alreadyDown: "although \(group.text) needs \(node.text) as soon as it is back"
+        case .settings: "although the settings of \(node.text) do not fit"
         case .paused: "although automation is paused"
         }
     }

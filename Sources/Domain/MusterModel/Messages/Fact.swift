@@ -46,6 +46,8 @@ package struct NodeUp: Hashable, Sendable {
     /// The problems that prevent the start of its server. They come with the announcement, so that
     /// no manager knows the node without them.
     package var problems: [NodeProblem] = []
+    /// They come with the announcement too, so that no join begins without them.
+    package var settings: [EngineSetting] = []
 
     package init(
         identity: NodeIdentity, boot: BootID, role: Role, blank: Bool, engine: EngineIdentity?,

@@ -18,6 +18,8 @@ package struct GroupsReport: Hashable, Sendable {
     package var repeated: [RepeatedReport] = []
     /// On the topic `events`; nil if the report says nothing about it.
     @Boxed package var inventory: Inventory?
+    /// All settings of the node, on the topic `events`; nil if the report says nothing about them.
+    package var settings: [EngineSetting]?
     /// Permits that the agent has seen and the journal may have lost, on the topic `events`.
     package var permits: [KnownPermit] = []
 

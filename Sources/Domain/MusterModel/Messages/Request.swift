@@ -100,6 +100,7 @@ package struct Request: Hashable, Sendable {
         case votersMax
         case protected
         case alreadyDown
+        case settings
     }
 
     package init(

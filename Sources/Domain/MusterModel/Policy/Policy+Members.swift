@@ -18,6 +18,7 @@ package struct PolicyMember: Sendable {
         case nodes(Path<[NodeID]>)
         case count(Path<UInt32>)
         case length(Path<Duration>)
+        case release(Path<String>)
     }
 
     fileprivate init(
@@ -36,6 +37,7 @@ package struct PolicyMember: Sendable {
         case .nodes(let path): path
         case .count(let path): path
         case .length(let path): path
+        case .release(let path): path
         }
     }
 
@@ -47,6 +49,7 @@ package struct PolicyMember: Sendable {
         case .nodes(let path): policy[keyPath: path]
         case .count(let path): policy[keyPath: path]
         case .length(let path): policy[keyPath: path]
+        case .release(let path): policy[keyPath: path]
         }
     }
 
@@ -58,6 +61,7 @@ package struct PolicyMember: Sendable {
         case .nodes(let path): target[keyPath: path] = source[keyPath: path]
         case .count(let path): target[keyPath: path] = source[keyPath: path]
         case .length(let path): target[keyPath: path] = source[keyPath: path]
+        case .release(let path): target[keyPath: path] = source[keyPath: path]
         }
     }
 }
@@ -173,6 +177,10 @@ extension Policy {
         .init(
             "sync", .choice(.sync(\.sync)), since: 22,
             "With membership from events, whether a node gets a copy of the data before it is a member."
+        ),
+        .init(
+            "releaseMin", .release(\.releaseMin), since: 22,
+            "The oldest release of the engine with which a node may join, if its agent reports one. 0: any."
         ),
     ]
 }

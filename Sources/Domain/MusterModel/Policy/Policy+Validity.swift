@@ -21,6 +21,7 @@ extension Policy {
         expect(concurrentSyncsMax >= 1, "concurrentSyncsMax is 0; then nothing could join")
         expect(concurrentSyncsPerSourceMax >= 1, "concurrentSyncsPerSourceMax is 0")
         expect(heartbeatInterval > .zero, "heartbeatInterval is not positive")
+        expect(ReleaseNumber(releaseMin) != nil, "releaseMin is no release such as 3.5.30")
         expect(
             lease >= heartbeatInterval * 2,
             "lease \(lease.milliseconds) ms is under two heartbeat intervals of "

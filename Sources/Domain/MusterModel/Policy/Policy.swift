@@ -87,6 +87,9 @@ package struct Policy: Hashable, Sendable {
     package var liveness: LivenessSource = .events
     package var sync: Sync = .copy
 
+    /// The oldest release of the engine with which a node may join; 0: any.
+    package var releaseMin = "0"
+
     package init() {}
 
     /// Whether the silence of a node means anything.

@@ -131,6 +131,7 @@ extension Refusal.Code {
         case .notReported: Refusal.notReported
         case .permitEnded: Refusal.permitEnded
         case .wrongPermit: Refusal.noPermit
+        case .unfit: Refusal.unfit
         case .nameTaken: Refusal.nameTaken
         case .unclearClaim: Refusal.unclearClaim
         case .noSource: Refusal.noSource

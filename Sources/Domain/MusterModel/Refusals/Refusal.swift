@@ -63,7 +63,7 @@ package struct Refusal: Hashable, Sendable {
         case attemptsUsedUp, logCompactedDuringSync, catchUpTimeout, copyStalled, commandRejected
         case superseded, nodeReplaced, noReplacement, othersUnhealthy, lapsed, otherLeader
         // The engine
-        case evidenceMissing, protectedQuorum, protectedCopy, vetoed, copiesPending
+        case evidenceMissing, protectedQuorum, protectedCopy, vetoed, copiesPending, unfit
         // Permits
         case notReported, wrongPermit, permitEnded, nameTaken, unclearClaim
         // A list of members

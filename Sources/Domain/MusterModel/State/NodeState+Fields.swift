@@ -247,6 +247,11 @@ extension NodeState {
         _modify { yield &fields.own.value.inventory }
     }
 
+    package var settings: [EngineSetting] {
+        get { fields.shared.value.settings }
+        _modify { yield &fields.own.value.settings }
+    }
+
     package var onsets: NodeOnsets? {
         get { fields.shared.value.onsets }
         _modify { yield &fields.own.value.onsets }

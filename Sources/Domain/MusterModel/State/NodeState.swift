@@ -95,6 +95,8 @@ package struct NodeState: Hashable, Sendable {
         var arrivedBytes: UInt64 = 0
         /// Nil if its agent has reported none.
         @Boxed var inventory: Inventory?
+        /// What its present start has reported.
+        var settings: [EngineSetting] = []
         /// Nil if it has none of these conditions.
         @Boxed var onsets: NodeOnsets?
         /// Its part in a `MemberList`; nil stands for the initial value.

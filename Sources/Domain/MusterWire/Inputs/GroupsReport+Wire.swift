@@ -31,6 +31,7 @@ extension GroupsReport: WireObject {
             "permits", &permits, since: 20, default: [],
             "On the topic events: permits from the topic members, which the journal may have lost."
         )
+        try field("settings", &settings, since: 22, "On the topic events; absent: unchanged.")
     }
 }
 

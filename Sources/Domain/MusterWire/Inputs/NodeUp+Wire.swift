@@ -34,6 +34,9 @@ extension NodeUp: WireObject {
         try field(
             "problems", &problems, since: 5, default: [],
             "The problems that prevent the start of the node's server.")
+        try field(
+            "settings", &settings, since: 22, default: [],
+            "The settings in which servers have to agree.")
     }
 
     /// The fields with which the state of a node begins. That has problems of its own.

@@ -19,7 +19,7 @@ extension NodeEvent: EventPart {
         .stopAllowed(.zero, grant: nil), .wentAway(.zero), .serverSeen(.zero, .zero),
         .permitChanged(.zero, .zero, why: .finished), .copiesMissed(.zero, []),
         .copiesGivenUp(.zero, .zero), .acceptedRisksEnded(.zero),
-        .holdEnded(.zero, .zero, why: .request),
+        .holdEnded(.zero, .zero, why: .request), .settingsChanged(.zero, []),
     ]
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -50,6 +50,10 @@ extension NodeEvent: EventPart {
             try field.kind(
                 "acceptedRisksEnded", &node, "The losses that were accepted for it are over.")
             field.set(&self, to: .acceptedRisksEnded(node))
+        case .settingsChanged(var node, var settings):
+            try field.kind("settingsChanged", &node, "Its agent reports other settings.")
+            try field("settings", &settings, "The settings in which servers have to agree.")
+            field.set(&self, to: .settingsChanged(node, settings))
         case .inventoryChanged(var node, var inventory):
             try field.kind("inventoryChanged", &node, "Its agent reports another inventory.")
             try field("inventory", &inventory, "The ids of its members, and its protected groups.")

@@ -30,6 +30,7 @@ package struct MemberRecord: Hashable, Sendable {
     package var listener: UInt64?
     /// Nil if its agent has reported none.
     package var inventory: Inventory?
+    package var settings: [EngineSetting] = []
     /// Whether its disk is blank, and the cluster has had no data up to this decision.
     package var isFresh = false
     /// Set while the node has a permit, or somebody waits for one.
@@ -195,6 +196,9 @@ extension MemberRecord: WireObject {
             "synced", &isSynced, since: 22,
             "Whether the node is a member with the data. In a Raft cluster, it also has to be up and keep up with all its groups; absent while a new manager cannot tell. This can change without a new seq, and the later record counts then."
         )
+        try field(
+            "settings", &settings, since: 22, default: [],
+            "The settings in which servers have to agree.")
     }
 }
 

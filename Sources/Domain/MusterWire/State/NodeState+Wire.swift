@@ -65,6 +65,9 @@ extension NodeState: WireKeyed, WireMapValue {
             "Its holds, permits and drains that have ended lately, oldest first.")
         try field(
             "listing", &listing, since: 22, default: .zero, "Its part in the list of members.")
+        try field(
+            "settings", &settings, since: 22, default: [],
+            "The settings in which servers have to agree.")
     }
 
     private mutating func visitPermits<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {

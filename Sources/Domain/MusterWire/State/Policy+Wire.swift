@@ -19,6 +19,7 @@ extension Policy: WireObject {
                 try field(member.name, keeping: &self[keyPath: path].distinct, member.meaning)
             case .count(let path): try field.setting(member, &self, path)
             case .length(let path): try field.setting(member, &self, path)
+            case .release(let path): try field.setting(member, &self, path)
             }
         }
     }
@@ -45,6 +46,7 @@ extension PolicyPatch: WireObject {
                 self[dynamicMember: path] = nodes?.elements
             case .count(let path): try field.setting(member, &self[dynamicMember: path])
             case .length(let path): try field.setting(member, &self[dynamicMember: path])
+            case .release(let path): try field.setting(member, &self[dynamicMember: path])
             }
         }
     }

@@ -176,7 +176,7 @@ const tones = [
 export function tone(event) { return tones.find(([, pattern]) => pattern.test(event))?.[0] ?? ''; }
 
 /** Whether an event is an intermediate step, which is unimportant once the result is known. */
-const isRoutine = event => /^(step(Started|Done)|command(Issued|Reported)|doubtResolved|matchNoted|inventoryChanged|observationAsked|configurationObserved|desiredChanged|replicasAsked|spaceObserved|sizeObserved|incarnationObserved|syncChanged)$/.test(event);
+const isRoutine = event => /^(step(Started|Done)|command(Issued|Reported)|doubtResolved|matchNoted|inventoryChanged|settingsChanged|observationAsked|configurationObserved|desiredChanged|replicasAsked|spaceObserved|sizeObserved|incarnationObserved|syncChanged)$/.test(event);
 
 /** Groups rows by decision, newest first. */
 export function decisions(rows) {

@@ -119,6 +119,7 @@ extension Request.Override {
         case .held: "held"
         case .protected: "risk-protected"
         case .alreadyDown: "already-down"
+        case .settings: "risk-settings"
         case .paused: nil
         }
     }

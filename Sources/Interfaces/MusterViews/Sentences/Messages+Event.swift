@@ -73,6 +73,7 @@ extension Messages {
             "\(node.text) cannot take part: \(sentence(refusal))"
         case .identityConflict(let node, let refusal):
             "the identity of \(node.text) is in conflict: \(sentence(refusal))"
+        case .settingsChanged(let node, let settings): words(settings, of: node)
         case .inventoryChanged(let node, let inventory): words(inventory, of: node)
         case .logAccepted(let node): "\(node.text) counts again, although it had lost entries"
         case .conflictEnded(let node): "the identity conflict of \(node.text) has ended"

@@ -51,4 +51,20 @@ extension Messages {
         return "\(node.text)\(member) reports "
             + (groups.isEmpty ? "no protected group" : "the protected groups " + groups.named)
     }
+
+    static func words(_ settings: [EngineSetting], of node: NodeID) -> String {
+        let values = settings.compactMap { setting -> String? in
+            let value: String? =
+                switch setting.relation {
+                case .limit(let value, _): value.map { "\($0)" }
+                case .release(let value, _): value
+                case .names(let value, _):
+                    value.map { $0.isEmpty ? "none" : $0.joined(separator: " ") }
+                }
+            return value.map { "\(setting.name) \($0)" }
+        }
+        return values.isEmpty
+            ? "the settings of \(node.text) are not known"
+            : "\(node.text) reports its settings: \(values.joined(separator: "; "))"
+    }
 }

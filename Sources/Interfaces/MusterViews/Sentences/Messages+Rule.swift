@@ -128,7 +128,7 @@ extension Messages {
         case .started, .groupsChanged, .groupsAdded, .problemsChanged, .stopAnnounced,
             .leaveAnnounced, .refused, .conflictEnded, .syncChanged, .drained, .released,
             .joinRefused, .joined, .forgotten, .strayEnded, .spaceObserved, .logAccepted,
-            .inventoryChanged, .wentAway, .serverSeen, .permitChanged:
+            .inventoryChanged, .settingsChanged, .wentAway, .serverSeen, .permitChanged:
             nil
         }
     }

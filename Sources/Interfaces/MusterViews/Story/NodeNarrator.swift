@@ -50,7 +50,8 @@ struct NodeNarrator {
         case .syncChanged(let node, let group, .failed(let reason, _)):
             [.tells(.init(start: "\(node) could not copy", group: group, end: ": \(reason)"))]
         case .seenUp, .copiesMissed, .copiesGivenUp, .forgotten, .stopAllowed: [verbatim]
-        case .groupsChanged, .groupsAdded, .spaceObserved, .inventoryChanged, .matchNoted,
+        case .groupsChanged, .groupsAdded, .spaceObserved, .inventoryChanged, .settingsChanged,
+            .matchNoted,
             .syncChanged, .serverSeen, .acceptedRisksEnded:
             []
         }

@@ -49,6 +49,10 @@ extension Policy: ResultObject {
                     policy[keyPath: path].isEmpty ? nil : policy[keyPath: path]
                 }
             case .count(let path): return .init(name, summary, title: name) { $0[keyPath: path] }
+            case .release(let path):
+                return .init(name, summary, title: name) { policy -> String? in
+                    policy[keyPath: path] == Policy()[keyPath: path] ? nil : policy[keyPath: path]
+                }
             case .length(let path):
                 return .init(name, summary, title: name) {
                     DurationText.exact(milliseconds: $0[keyPath: path].milliseconds)

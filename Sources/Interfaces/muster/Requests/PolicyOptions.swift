@@ -52,6 +52,7 @@ enum PolicyOptions {
             case .choice(let choice): choice.words.set(text, &patch)
             case .count(let path):
                 patch[dynamicMember: path] = text.flatMap { Int64($0) }.map { UInt32(clamping: $0) }
+            case .release(let path): patch[dynamicMember: path] = text
             case .length(let path):
                 patch[dynamicMember: path] = text.flatMap(DurationText.milliseconds)
                     .map { .milliseconds($0) }
@@ -91,6 +92,7 @@ enum PolicyOptions {
             CommandOption(
                 name, value: "NODE", .text, summary + "; replaces the current list", repeats: true)
         case .count: CommandOption(name, value: "COUNT", .number(0...1_000_000), summary)
+        case .release: CommandOption(name, value: "RELEASE", .text, summary)
         case .length: CommandOption(name, value: "TIME", .duration, summary)
         }
     }

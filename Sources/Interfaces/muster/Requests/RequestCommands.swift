@@ -77,7 +77,9 @@ enum RequestCommands {
             CommandOption(
                 "wipe", value: "DISK", .text,
                 "the identity of a disk whose data may be deleted: 32 hex digits"),
-        ] + RequestOptions.ofJoining + [RequestOptions.protected, RequestOptions.riskGroup]
+        ] + RequestOptions.ofJoining + [
+            RequestOptions.protected, RequestOptions.riskGroup, RequestOptions.settings,
+        ]
     ) { call in
         let groups = try call.texts("group").map { text throws(CommandError) in
             try call.name(text, "--group", as: GroupID.self)
@@ -121,7 +123,7 @@ enum RequestCommands {
             CommandOption(
                 "with", value: "NODE", .listed(by: ["nodes"]),
                 "the new node; default: a suitable node")
-        ] + RequestOptions.ofLeaving
+        ] + RequestOptions.ofLeaving + [RequestOptions.settings]
     ) { call in
         [
             .replace(

@@ -44,6 +44,9 @@ enum RequestOptions {
         "risk-group", value: "NAME", .text,
         "accept that this protected group, or all of this kind, lose their majority or last copy; * names all",
         repeats: true)
+    static let settings = CommandOption(
+        flag: "risk-settings",
+        summary: "let a node join although its settings do not fit those of the members")
     static let alreadyDown = CommandOption(
         flag: "already-down",
         summary:

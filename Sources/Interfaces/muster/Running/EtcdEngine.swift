@@ -48,7 +48,8 @@ struct EtcdEngine: AgentEngine {
 
     let server: EtcdOptions
     private let data: String
-    private let isKept: Bool
+    private let keptProgram: String?
+    private let environment: [String: String]
 
     let disk = EtcdDisk.engine
     var address: String? { server.peer }
@@ -82,8 +83,9 @@ struct EtcdEngine: AgentEngine {
 
     init(_ call: Invocation, data: String) throws {
         self.data = data
-        isKept = call.text(EtcdRun.program.name) != nil
-        if isKept, call.text("hooks") != nil {
+        keptProgram = call.text(EtcdRun.program.name)
+        environment = call.context.environment
+        if keptProgram != nil, call.text("hooks") != nil {
             throw CommandError.usage("either --etcd-run or --hooks starts the server")
         }
         var options = try Self.places(call)
@@ -110,13 +112,17 @@ struct EtcdEngine: AgentEngine {
     func executor(
         _ hooks: HookExecutor?, of node: NodeID, in cluster: ClusterID
     ) -> @Sendable (NodeFolder, any EventLog) -> any Executor {
-        let (server, isKept) = (server, isKept)
+        let (server, keptProgram, environment) = (server, keptProgram, environment)
         return { folder, log in
             var options = server
             let roster = RosterReader(log, of: cluster)
             options.neighbours = { await Self.addresses(in: roster, except: node) }
-            let control: (any ServerControl)? = isKept ? SupervisorOrders(in: folder.path) : hooks
-            return EtcdNode(options: options, folder: folder, hooks: control)
+            guard let keptProgram else {
+                return EtcdNode(options: options, folder: folder, hooks: hooks)
+            }
+            var orders = SupervisorOrders(in: folder.path)
+            orders.settings = { await EtcdSettings.atStart(of: keptProgram, with: environment) }
+            return EtcdNode(options: options, folder: folder, hooks: orders)
         }
     }
 

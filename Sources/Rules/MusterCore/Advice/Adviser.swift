@@ -21,10 +21,12 @@ struct Adviser: ComponentWithAllocator {
     /// Whether a manager would accept the request now.
     func wouldBeAccepted(_ advice: Advice) -> Bool { eventsIfAccepted(advice) != nil }
 
-    /// The same advice, with an override added if a policy would refuse it. The override that risks
-    /// protected data is never added.
+    /// The same advice, with an override added if a policy would refuse it. Overrides that risk
+    /// data or writes are never added.
     func addingOverrideIfNeeded(_ advice: Advice) -> Advice {
-        guard let override = refusal(of: advice)?.override, override != .protected else {
+        guard let override = refusal(of: advice)?.override, override != .protected,
+            override != .settings
+        else {
             return advice
         }
         var overriding = advice
@@ -222,7 +224,11 @@ extension Request.Override {
     /// The purpose of a request with this override, followed by a warning if the override can lose
     /// data.
     func purposeWithWarning(_ plain: String) -> String {
-        self == .protected ? plain + ", only if you can do without these groups" : plain
+        switch self {
+        case .protected: plain + ", only if you can do without these groups"
+        case .settings: plain + ", only if you know that the difference does no harm"
+        case .belowFloor, .frozen, .damped, .held, .paused, .votersMax, .alreadyDown: plain
+        }
     }
 }
 

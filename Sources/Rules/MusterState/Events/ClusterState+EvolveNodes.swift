@@ -32,7 +32,8 @@ extension ClusterState {
             .seenUp, .refused, .identityConflict, .conflictEnded, .logAccepted, .matchNoted,
             .syncChanged,
             .held, .released, .holdEnded, .joinRefused, .strayObserved, .strayEnded, .spaceObserved,
-            .inventoryChanged, .stopAllowed, .wentAway, .serverSeen, .permitChanged, .copiesMissed,
+            .inventoryChanged, .settingsChanged, .stopAllowed, .wentAway, .serverSeen,
+            .permitChanged, .copiesMissed,
             .copiesGivenUp, .acceptedRisksEnded:
             // These events change only the state of their node, which was updated above.
             break

@@ -9,6 +9,7 @@ extension NodeState {
         case .problemsChanged(_, let list): problems = list
         case .spaceObserved(_, let new): recordSpace(new, at: now)
         case .inventoryChanged(_, let new): inventory = new
+        case .settingsChanged(_, let new): settings = new
         case .copiesMissed(_, let disks):
             lastCopies = lastCopies ?? LastCopies()
             lastCopies?.missing = disks

@@ -29,7 +29,7 @@ extension Refusal.Code {
             .evidence
         case .quorumLost, .stray, .storeRegressed, .identityConflict, .foreign, .tombstoned,
             .notListed, .standalone, .observing, .unsupported, .noReplacement, .unknownNode,
-            .unknownGroup, .evidenceMissing, .protectedCopy:
+            .unknownGroup, .evidenceMissing, .protectedCopy, .unfit:
             .person
         // The remaining codes normally end a request or a change. A wait on such a code is
         // unexpected, so it needs an operator.
@@ -54,4 +54,7 @@ extension Refusal.Code {
         default: false
         }
     }
+
+    /// Whether groups that the engine places itself need the copies on a node.
+    package var isAboutProtectedGroups: Bool { self == .protectedQuorum || self == .protectedCopy }
 }

@@ -64,6 +64,7 @@ package enum EventNotation {
         case .copiesMissed(let node, let disks): "\(node) \(disks.flatMap(\.groups).named)"
         case .copiesGivenUp(let node, let waiver): "\(node) \(waiver.disks.flatMap(\.groups).named)"
         case .acceptedRisksEnded(let node): "\(node)"
+        case .settingsChanged(let node, _): "\(node)"
         case .inventoryChanged(let node, let inventory): "\(node) \(inventory.protected.named)"
         case .spaceObserved(let node, let space):
             "\(node) " + (space.map { "\($0.free >> 30) of \($0.total >> 30)" } ?? "-")

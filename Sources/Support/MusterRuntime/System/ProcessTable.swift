@@ -18,6 +18,25 @@ package enum ProcessTable {
         read("/proc/\(id)/environ").split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
     }
 
+    /// The processes whose program has a name with this beginning.
+    package static func processes(named prefix: String) -> [pid_t] {
+        all().filter { read("/proc/\($0)/comm").starts(with: prefix.utf8) }
+    }
+
+    /// The paths that lead to the folders in which a process has open files; none if this user may not know them.
+    package static func foldersOfOpenFiles(of id: pid_t) -> Set<String> {
+        var folders: Set<String> = []
+        var buffer = [CChar](repeating: 0, count: Int(PATH_MAX))
+        for descriptor in numbers(in: "/proc/\(id)/fd") {
+            let count = readlink("/proc/\(id)/fd/\(descriptor)", &buffer, buffer.count)
+            let bytes = buffer.prefix(max(0, count)).map { UInt8(truncatingIfNeeded: $0) }
+            // Sockets and pipes have no path.
+            guard let end = bytes.lastIndex(of: UInt8(ascii: "/")) else { continue }
+            folders.insert(path(String(decoding: bytes[..<end], as: UTF8.self), asSeenBy: id))
+        }
+        return folders
+    }
+
     /// What a path means to a process, which has its own working directory and mounts.
     package static func path(_ path: String, asSeenBy id: pid_t) -> String {
         path.hasPrefix("/") ? "/proc/\(id)/root\(path)" : "/proc/\(id)/cwd/\(path)"
@@ -49,8 +68,10 @@ package enum ProcessTable {
         }
     }
 
-    private static func all() -> [pid_t] {
-        guard let folder = opendir("/proc") else { return [] }
+    private static func all() -> [pid_t] { numbers(in: "/proc") }
+
+    private static func numbers(in path: String) -> [Int32] {
+        guard let folder = opendir(path) else { return [] }
         defer { closedir(folder) }
         var found: [pid_t] = []
         // The entry belongs to the folder, and is valid until the next call of `readdir`.

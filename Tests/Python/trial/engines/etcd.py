@@ -2,6 +2,8 @@
 import base64
 import contextlib
 import json
+import os
+import pathlib
 import ssl
 import urllib.error
 import urllib.request
@@ -12,6 +14,7 @@ from .base import FOUNDED, HURRY, PASSWORD, Engine, Group, Unavailable
 
 # A member that is so many entries behind has caught up, because the clients go on writing.
 SLACK = 50
+PROGRAMS = pathlib.Path(os.environ.get("MUSTER_TEST_ETCD", "/usr/bin")).resolve()
 
 
 def encoded(text: str) -> str:
@@ -23,6 +26,8 @@ class Etcd(Engine):
 
     def __init__(self, *arguments):
         super().__init__(*arguments)
+        if "MUSTER_TEST_ETCD" in os.environ:
+            self.room.shared.append(PROGRAMS)
         self.scheme, self.tls = "http", None
         # The token of each server, once logins are on.
         self.tokens: dict[Machine, str] | None = None
@@ -36,7 +41,7 @@ class Etcd(Engine):
             self.tls.load_cert_chain(folder / "cert.pem", folder / "key.pem")
 
     def install(self, machine: Machine) -> str:
-        options = f"--etcd-run /usr/bin/etcd --etcd {self.url(machine)} --etcd-peer {self.url(machine, 2380)}"
+        options = f"--etcd-run {PROGRAMS}/etcd --etcd {self.url(machine)} --etcd-peer {self.url(machine, 2380)}"
         options += "".join(f" --etcd-other {self.url(each)}" for each in self.founders if each is not machine)
         before = ""
         if self.tls:
