@@ -90,6 +90,10 @@ struct WorkWords {
         case (.needsPerson, .replicas)
         where context.symptom.advice.contains { $0.overrides.contains(.belowFloor) }:
             ["start a new node, which can take the replicas"]
+        case (_, .seat(let node, let group))
+        where work.wait?.refusal?.code.isAboutProtectedGroups == true
+            && state.seats[node, group]?.want == .givenUp:
+            ["move these copies away from \(node) with the tools of the engine"]
         case _ where work.wait?.refusal?.code == .copiesPending:
             state.nodesWithLaggingCopies.map { node in
                 Remedy(

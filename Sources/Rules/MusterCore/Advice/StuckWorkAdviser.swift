@@ -62,7 +62,8 @@ struct StuckWorkAdviser: ComponentWithAllocator {
                         .remove(node: node),
                         to: "remove \(node.text), so that it can join with a cleared disk")
                 ].map(adviser.addingOverrideIfNeeded)
-            case .change(let node) where refusal?.override == .protected && hasFailedDisk(node):
+            case .change(let node)
+            where refusal?.code.isAboutProtectedGroups == true && hasFailedDisk(node):
                 [adviceToClearDiskDespiteCopies(of: node)]
             // A member that has lost its disk and cannot be replaced may still be removed.
             case .change(let node) where cluster.disk(of: node)?.needsRejoin == true:
@@ -129,7 +130,7 @@ struct StuckWorkAdviser: ComponentWithAllocator {
             return [cancel, adviser.addingOverride(override, in: replacement)]
         case .move(let group):
             guard let node = groups[group]?.move?.oldNode else { return [] }
-            let needsLoss = refusal?.override == .protected && hasFailedDisk(node)
+            let needsLoss = refusal?.code.isAboutProtectedGroups == true && hasFailedDisk(node)
             return adviceToKeepReplicas(node)
                 + (needsLoss ? [adviceToClearDiskDespiteCopies(of: node)] : [])
         case nil: return []

@@ -11,6 +11,8 @@ package struct GroupAssessment {
     private let availability: GroupAvailability
     /// A slow agent explains no contact that is older than this.
     private static let slowContactAgeMax = Duration.seconds(300)
+    /// How long a report usually takes at most to reach the log.
+    private static let reportDelay = Duration.milliseconds(500)
 
     package init(_ group: ObservedGroup) {
         self.group = group
@@ -84,7 +86,7 @@ package struct GroupAssessment {
     /// The report of an earlier start is outdated, because the server may have started with its agent.
     private func isStopped(_ voter: NodeID) -> Bool {
         if let report = group.recentSelfReport(of: voter), group.nodes.isCurrent(report.identity) {
-            return report.state == .stopped
+            return report.state == .stopped && !wasReached(voter, after: report.heard.appended)
         }
         guard let node = group.situation.cluster.nodes[voter], node.agent.isHeard else {
             return false
@@ -92,10 +94,18 @@ package struct GroupAssessment {
         return node.serverFailure?.isStopped == true
     }
 
+    /// Whether a confirmed leader has had contact with the server clearly later, so that it has started again.
+    private func wasReached(_ voter: NodeID, after moment: Timestamp) -> Bool {
+        guard let latest = availability.freshLeaderReport, latest.view.confirmed,
+            !group.missingEvidence[.contactAge], let age = group.view(of: voter)?.contactAge
+        else { return false }
+        return latest.heard.appended - age > moment + Self.reportDelay
+    }
+
     /// The voters that may have confirmed the leader, and have not failed since.
     private var votersThatMayFollow: [NodeID] {
         let intact = group.voters.filter {
-            mayHaveData($0) && !isStopped($0) && !group.isStoppedOrLeaderless($0)
+            mayHaveData($0) && !isStopped($0) && group.selfReportedState($0) != .candidate
         }
         // If a failed voter may have given the confirmation, it says nothing about a silent one that the leader misses.
         let countsSilent = intact.count == group.voters.count || group.missingEvidence[.contactAge]

@@ -293,10 +293,11 @@ struct SimulatedPerson {
         return false
     }
 
-    /// A person moves the streams of a node whose replica cannot move because of them.
+    /// A person moves the streams of a node whose replica cannot move, or be taken back, because of them.
     private mutating func moveStreamsOutOfTheWay() -> Bool {
-        let blocked = state.seats.of(.move(World.hostGroup)).first {
-            [.protectedCopy, .protectedQuorum].contains($0.step.blocked?.code)
+        let blocked = state.seats.of(World.hostGroup).first {
+            ($0.owner == .move(World.hostGroup) || $0.want == .givenUp)
+                && $0.step.blocked?.code.isAboutProtectedGroups == true
         }
         guard let node = blocked?.node, world.runningHosts.contains(node) else { return false }
         var others = SortedMap<NodeID, StoreID>()
