@@ -27,29 +27,40 @@ Parse = fun
     Next(Rest, [], [Form | Forms]);
   Next([Word | Rest], Words, Forms) -> Next(Rest, [Word | Words], Forms)
 end,
-Compile = fun(Node, Module, Text) ->
+%% The broker interprets this. It is a text, because a function would need the same version of Erlang.
+%% The lock is in the broker, because a compilation outlasts its call, its connection and its agent.
+{ok, CompilationWords, _} = erl_scan:string("
+  case catch register(Module, self()) of
+    true ->
+      erlang:module_loaded(Module) orelse begin
+        {ok, Module, Code} = compile:forms(Forms, [return_errors]),
+        {module, Module} = code:load_binary(Module, atom_to_list(muster), Code)
+      end,
+      loaded;
+    _ -> busy
+  end."),
+{ok, [Compilation]} = erl_parse:parse_exprs(CompilationWords),
+Compile = fun(Node, Module, Text, Left) ->
   {ok, Words, _} = erl_scan:string(unicode:characters_to_list(Text)),
   Forms = [{attribute, 1, module, Module} | Parse(Words, [], [])],
-  {ok, Module, Code} = erpc:call(Node, compile, forms, [Forms, [return_errors]]),
-  {module, Module} = erpc:call(Node, code, load_binary, [Module, "muster", Code])
+  Bindings = [{'Forms', Forms}, {'Module', Module}],
+  erpc:call(Node, erl_eval, expr, [Compilation, Bindings, none, none, value], Left())
 end,
-%% A busy machine may compile for longer than a call can wait. So the calls share one compilation, and
-%% it goes on when their time is over.
-Load = fun(Node, Module, Text, Limit) ->
-  Name = list_to_atom(lists:concat([Module, " for ", Node])),
-  {_, Own} = spawn_monitor(fun() ->
-    case catch register(Name, self()) of
-      %% Another compilation may have ended since this call missed the module.
-      true -> erpc:call(Node, erlang, module_loaded, [Module]) orelse Compile(Node, Module, Text);
-      _ ->
-        Running = monitor(process, Name),
-        receive {'DOWN', Running, _, _, End} -> End =:= noproc orelse exit(End) end
+%% A busy machine may compile for longer than a call can wait. So all calls share one compilation, and
+%% it goes on when their time is over. Left returns the milliseconds that this call still has.
+Load = fun Again(Node, Module, Text, Left) ->
+  Ask = fun(Function) -> erpc:call(Node, erlang, Function, [Module], Left()) end,
+  try
+    case {Left(), Ask(whereis), Ask(module_loaded)} of
+      {0, _, _} -> unfinished;
+      {_, _, true} -> loaded;
+      {_, undefined, false} -> Compile(Node, Module, Text, Left);
+      _ -> busy
     end
-  end),
-  receive
-    {'DOWN', Own, _, _, normal} -> loaded;
-    {'DOWN', Own, _, _, {Why, _Stack}} -> error(Why)
-  after Limit -> unfinished
+  of
+    busy -> timer:sleep(100), Again(Node, Module, Text, Left);
+    Outcome -> Outcome
+  catch error:{erpc, timeout} -> unfinished
   end
 end,
 Knock = fun(Address, Port) ->
@@ -114,7 +125,7 @@ Handle = fun({_, Node, Cookie, Text, Function, Input, Limit, Patience}, Reply) -
       case Call(Node, Module, Function, Input, Limit) of
         unknown ->
           Left = fun() -> max(0, Begin + Limit - erlang:monotonic_time(millisecond)) end,
-          case Load(Node, Module, Text, Left()) of
+          case Load(Node, Module, Text, Left) of
             loaded -> Call(Node, Module, Function, Input, Left());
             unfinished -> {failed, <<"it is still compiling the agent's functions">>}
           end;
