@@ -5,6 +5,14 @@ package struct BootFailure: Sendable {
     /// The failures that have their own advice.
     package enum Kind: Sendable {
         case damagedData, outdatedSchema, replacedDisk, portInUse, other
+
+        /// Whether its advice is to move or replace data.
+        var isAboutData: Bool {
+            switch self {
+            case .damagedData, .outdatedSchema, .replacedDisk: true
+            case .portInUse, .other: false
+            }
+        }
     }
 
     /// The innermost part of RabbitMQ's error.

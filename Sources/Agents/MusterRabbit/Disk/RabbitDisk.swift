@@ -14,6 +14,8 @@ package struct RabbitDisk: Sendable {
     let places: [String]
     let settings: RabbitSettings
 
+    /// Somebody may have repaired the data since an older error.
+    private static let errorAgeSecondsMax = 24 * 60 * 60
     private static let dataNames: Set = [
         "quorum", "coordination", "stream", "msg_stores", "schema.DAT",
     ]
@@ -66,7 +68,15 @@ package struct RabbitDisk: Sendable {
         return brokers.count > 1 ? brokers : nil
     }
 
-    var log: BrokerLog { settings.log(of: node) }
+    /// A broker may have worked since an error without a line in this file, if it logs elsewhere or only
+    /// errors. But such a start writes `rabbit_serial`, and so does the restore of a backup.
+    package var log: BrokerLog {
+        var (log, serial) = (settings.log(of: node), stat())
+        let lastUse =
+            stat(brokerFolder + "/rabbit_serial", &serial) == 0 ? serial.st_ctim.tv_sec : 0
+        log.recentSince = max(lastUse, time(nil) - Self.errorAgeSecondsMax)
+        return log
+    }
 
     /// The path of `rabbitmq.conf` if it has changed since the last start that has succeeded. Each such start
     /// writes `rabbit_serial`.

@@ -52,8 +52,7 @@ struct UnseenBroker {
     /// The log still has an error about the data after a person has moved that data away.
     private var bootFailure: BootFailure? {
         guard let failure = options.disk.log.bootFailure else { return nil }
-        let isAboutData = failure.kind == .damagedData || failure.kind == .replacedDisk
-        return isAboutData && !options.disk.hasBrokerData ? nil : failure
+        return failure.kind.isAboutData && !options.disk.hasBrokerData ? nil : failure
     }
 
     private var renewal: String {
