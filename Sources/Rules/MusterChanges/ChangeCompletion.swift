@@ -15,7 +15,8 @@ internal import MusterVerdicts
 /// 3. The engine has rebuilt the copies of protected groups that the node had.
 /// 4. The disk is recorded as removed, so that it never returns by itself.
 ///
-/// A node that replaces itself has its disk cleared after stage 2, and then rejoins.
+/// A node that replaces itself has its disk cleared after stage 2, and then rejoins. Where
+/// Muster places replicas, the engine begins to rebuild only after stage 4, so stage 3 follows again.
 ///
 /// For example, n4 has left its last group. Muster stops its server, records its disk as removed,
 /// and then answers the request to remove n4.
@@ -62,6 +63,7 @@ struct ChangeCompletion: ComponentWithAllocator {
             $0.node == node && $0.group != nil && $0.step.outstanding?.command.require != nil
         }
         if let outcome = waitBuilder.waitForActiveSeats(seatsChangingMembers) { return outcome }
+        if let verdict = verdictAfterOwnRecord { return verdict }
         if nodeLevelSeat == nil, let refusal = strategy.refusalToFinish(removal: change) {
             return .wait(waitBuilder.wait(for: refusal, since: change.began))
         }
@@ -85,7 +87,30 @@ struct ChangeCompletion: ComponentWithAllocator {
         guard !isRemovalRecorded || !joined.isEmpty,
             let ending = NonEmptyEvents(nodeChange.eventsRecordingRemoval + joined)
         else { return .act(nodeChange.eventsToEnd(nil)) }
+        // The record ends the change, so the change starts again to keep its requests.
+        if CopyRebuilding(situation).expectsCopies(afterRecording: change) {
+            return .act(ending.appending([nodeChange.eventRecordingStart(proofs: [])]))
+        }
         return .act(ending.appending(change.eventsAnsweringRequests(nil)))
+    }
+
+    /// What a removal does that is already recorded, and only waits for copies; nil for other changes.
+    private var verdictAfterOwnRecord: Verdict? {
+        guard cluster.isPlaced, change.kind == .remove, change.reason == .request,
+            let tombstone = tombstones[change.store], tombstone.reason == .request,
+            tombstone.at >= change.began, !cluster.isMember(node)
+        else { return nil }
+        if let nodeLevelSeat, cluster.isInProgress(nodeLevelSeat),
+            situation.canReceiveStopCommand(change.own) || nodeLevelSeat.step.outstanding != nil
+        {
+            return waitBuilder.waitForSeat(nodeLevelSeat)
+        }
+        // A silent node has returned.
+        if nodeLevelSeat == nil, !tombstone.stopped, situation.canReceiveStopCommand(change.own) {
+            return .act(eventsRequestingStop)
+        }
+        return CopyRebuilding(situation).wait(afterRemovalOf: node, recordedAt: tombstone.at)
+            ?? .act(nodeChange.eventsToEnd(nil))
     }
 
     /// What to do if the node that is being removed is still a member of a group, or has been added

@@ -63,6 +63,40 @@ package struct CopyRebuilding: RuleComponent {
         return .wait(Wait(.refusal(refusalWhileRebuilding(copiesOf: unplaced)), until: .time(end)))
     }
 
+    /// Whether the requests for this removal have to stay open after the removal is recorded.
+    ///
+    /// Where Muster places replicas, the engine still counts a server that has left all groups. It
+    /// gives the copies of that server to others only after the agents have seen the record.
+    package func expectsCopies(afterRecording change: Change) -> Bool {
+        cluster.isPlaced && change.kind == .remove && change.reason == .request
+            && tombstones[change.store] == nil && nodes[change.node]?.identity.store == change.store
+            && groupsWithFreeServer.contains { $0.isOn(change.node) }
+    }
+
+    /// The wait that keeps such a removal open; nil if the copies are whole, or none is to be expected.
+    package func wait(afterRemovalOf node: NodeID, recordedAt: Timestamp) -> Verdict? {
+        let pending = reportsOfRunningNodes.filter(isRebuildingCopy)
+        if !pending.isEmpty {
+            let refusal = refusalWhileRebuilding(copiesOf: pending)
+            return .wait(waitBuilder.wait(for: refusal, since: recordedAt))
+        }
+        let unplaced = groupsWithFreeServer.filter { $0.isOn(node) || $0.hasUnplacedCopies }
+        // A server that nobody has stopped keeps its copies. Two leases let the reports show a stop.
+        let stillRuns = unplaced.allSatisfy { $0.copies.contains(node) }
+        let end = recordedAt + (stillRuns ? policy.lease * 2 : policy.catchUpTimeout)
+        if unplaced.isEmpty || situation.hasReached(end) { return nil }
+        return .wait(Wait(.refusal(refusalWhileRebuilding(copiesOf: unplaced)), until: .time(end)))
+    }
+
+    /// The groups of users that could get a further copy on a working server.
+    private var groupsWithFreeServer: [ProtectedGroups] {
+        let servers = nodes.values.filter { isRunningAndNotLeaving($0) && !$0.reportsTrouble }
+            .map(\.identity.node).filter { cluster.isInAnyGroup($0) }
+        return reportsOfRunningNodes.filter { groups in
+            groups.wanted != nil && !groups.belongsToEngine && !servers.allSatisfy(groups.isOn)
+        }
+    }
+
     private func refusalWhileRebuilding(copiesOf groups: [ProtectedGroups]) -> Refusal {
         .copiesPending(groups.map { $0.harm(.shortage) }.subject)
     }
