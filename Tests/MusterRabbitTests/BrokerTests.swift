@@ -91,6 +91,15 @@ struct BrokerTests {
                     _ = try await call(module, "say", limit: .seconds(1))
                 }
             }
+            // Another agent, or this one after its restart.
+            let other = ErlangRuntime(node: FakeBroker.node, port: broker.port, security: nil)
+            await #expect(
+                throws: ErlangProblem.failed("it is still compiling the agent's functions")
+            ) {
+                _ = try await other.call(
+                    "say", of: module, .list([]), on: FakeBroker.node, cookie: "secret",
+                    limit: .seconds(3))
+            }
             try Data().write(to: URL(filePath: broker.folder + "/go"))
             #expect(try await call(module, "say", limit: .seconds(600)) == .atom("ok"))
             // This call finds no function, like one that came just before the compilation ended.
@@ -98,6 +107,17 @@ struct BrokerTests {
                 _ = try await call(module, "missing", limit: .seconds(600))
             }
             #expect(try String(contentsOfFile: broker.folder + "/compiled", encoding: .utf8) == "x")
+        }
+    }
+
+    @Test(.enabled(if: FakeBroker.program != nil, "needs erl"))
+    func `an untested release does not shrink its stream coordinator`() async throws {
+        try await FakeBroker.with { broker in
+            let runtime = ErlangRuntime(node: FakeBroker.node, port: broker.port, security: nil)
+            let answer = try await runtime.call(
+                "can_shrink_coordinator", of: BrokerModule.text, .list([]), on: FakeBroker.node,
+                cookie: "secret", limit: .seconds(60))
+            #expect(answer == .atom("false"))
         }
     }
 
@@ -272,7 +292,7 @@ struct BrokerTests {
             .tuple([
                 .atom("false"), .atom("true"), .text("disk"), .text("cluster"),
                 .list(nodes.map { .text($0) }), nothing, nothing, nothing, nothing, nothing,
-                .atom("false"), nothing, nothing, nothing,
+                .atom("false"), nothing, nothing, nothing, nothing, .atom("undefined"),
             ]))
     }
 

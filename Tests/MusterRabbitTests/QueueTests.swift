@@ -45,7 +45,7 @@ struct QueueTests {
             .tuple([
                 .atom("false"), .atom("true"), .text("disk"), .text("cluster"), .list(names),
                 .list(Array(names[1..<running])), nothing, nothing, nothing, nothing,
-                .atom("false"), nothing, nothing, nothing,
+                .atom("false"), nothing, nothing, nothing, nothing, .atom("undefined"),
             ]))
         let own = NodeID(unchecked: "r1@a")
         #expect(sight.keepsMajority(without: own, seenBy: own) == keeps)

@@ -30,6 +30,53 @@ final class RabbitDiskTests {
             settings: RabbitSettings(environment: ["RABBITMQ_CONF_ENV_FILE": file]))
     }
 
+    @Test func `a log shows damage only if it is recent, and the broker has not started since`()
+        throws
+    {
+        try make("base/r@h")
+        let disk = try disk("base", settings: "LOG_BASE=\(root)")
+        func failure(secondsAgo: Double) throws -> BootFailure.Kind? {
+            let local = Date(timeIntervalSinceNow: -secondsAgo - 5 * 3600).ISO8601Format()
+            let time = local.dropLast().replacing("T", with: " ") + ".169446-05:00"
+            let lines = [
+                "BOOT FAILED", "Error during startup: {error,wal_checksum_validation_failure}",
+            ]
+            try Data(lines.map { "\(time) [error] <0.223.0> \($0)\n" }.joined().utf8)
+                .write(to: URL(filePath: root + "/r@h.log"))
+            return disk.log.bootFailure?.kind
+        }
+        #expect(try failure(secondsAgo: 60) == .damagedData)
+        #expect(try failure(secondsAgo: 25 * 3600) == nil)
+        try Data("1.".utf8).write(to: URL(filePath: root + "/base/r@h/rabbit_serial"))
+        #expect(try failure(secondsAgo: 60) == nil)
+        #expect(try failure(secondsAgo: 0) == .damagedData)
+    }
+
+    @Test func `the files of a stopped broker tell its release and its plugins`() throws {
+        let programs = "rabbitmq_server-4.2.5/sbin"
+        try make(programs)
+        func write(_ text: String, to name: String) throws {
+            try Data(text.utf8).write(to: URL(filePath: "\(root)/\(name)"))
+        }
+        func software(pluginsIn path: String) throws -> BrokerSoftware {
+            try write("ENABLED_PLUGINS_FILE=\(path)", to: "env")
+            let environment = [
+                "RABBITMQ_CONF_ENV_FILE": root + "/env", "PATH": "\(root)/\(programs)",
+            ]
+            return RabbitSettings(environment: environment).installation.software
+        }
+        try write("", to: programs + "/rabbitmq-server")
+        try write("% [rabbitmq_stomp].\n[rabbitmq_web_mqtt,\n 'rabbitmq_top'].\n", to: "plugins")
+        try write("[rabbitmq_top", to: "broken")
+        let found = try software(pluginsIn: root + "/plugins")
+        #expect(found.release == "4.2.5")
+        #expect(found.plugins == ["rabbitmq_mqtt", "rabbitmq_top", "rabbitmq_web_mqtt"])
+        #expect(try software(pluginsIn: root + "/missing").plugins == [])
+        for unknown in [root + "/broken", root + "/missing/plugins", "$HOME/plugins"] {
+            #expect(try software(pluginsIn: unknown).plugins == nil)
+        }
+    }
+
     /// What an agent finds. Its files stay in the folder.
     private func data(_ disk: RabbitDisk, member: String? = nil) throws -> ServerData {
         let folder = try NodeFolder(disk.folder, cluster: cluster, node: node, disk: disk.engine)

@@ -60,11 +60,12 @@ class Broker:
         self.process = None
         # The directory with the programs of its release.
         self.programs = PROGRAMS
+        # Its plugins, and additional lines for its rabbitmq.conf.
+        self.plugins, self.settings = ["rabbitmq_management"], {}
 
     def start(self, founders=()):
         """Starts the broker. On an empty disk it forms a cluster with the founders, or it is alone if there are none."""
         self.configure(founders)
-        (self.folder / "plugins").write_text("[rabbitmq_management].\n")
         with open(self.output, "wb") as output:
             self.process = subprocess.Popen([program("rabbitmq-server", self.programs)], stdin=subprocess.DEVNULL, stdout=output,
                                             stderr=output, env=self.environment(), cwd=self.folder)
@@ -80,12 +81,13 @@ class Broker:
             "RUNNING_UNDER_SYSTEMD": "true", **self.variables}
 
     def configure(self, founders=()):
-        """Writes the file that the broker reads at its next start."""
+        """Writes the files that the broker reads at its next start."""
         settings = {"listeners.tcp.1": f"127.0.0.1:{self.amqp}", "management.tcp.ip": "127.0.0.1", "management.tcp.port": self.management,
                     # The others wait while one broker forms or joins the cluster, however long that takes.
                     "cluster_formation.internal_lock_retries": 1000,
                     **{f"cluster_formation.classic_config.nodes.{place}": each.name for place, each in enumerate(founders, 1)},
-                    **self.cluster.settings}
+                    **self.cluster.settings, **self.settings}
+        (self.folder / "plugins").write_text(f"[{','.join(self.plugins)}].\n")
         (self.folder / "rabbitmq.conf").write_text("".join(f"{name} = {value}\n" for name, value in settings.items()))
 
     def is_started(self):

@@ -162,7 +162,7 @@ class ReleaseTests(Steps):
             fourth = self.joins(muster, cluster)
             self.foresees_the_loss_of_a_replica(muster, second, fourth)
             self.is_in_maintenance(muster, third)
-            if is_old(first):
+            if first.ask("overview")["rabbitmq_version"].startswith(("3.", "4.0.")):
                 self.confirms_a_leader_that_counts_anew(first)
             muster.loses(second)
             self.is_forgotten(muster, second, [first, third, fourth])

@@ -10,10 +10,11 @@ struct BrokerCheck: Sendable {
     /// The groups that would have no majority, each with all its members.
     private var objections: [ProtectedGroups] = []
     private var classics: [ClassicQueue] = []
+    private var retained: [RetainedMessages] = []
 
     /// The result of `check`.
     init(_ term: ErlangTerm) throws(ErlangTerm.Mismatch) {
-        let fields = try term.fields(5)
+        let fields = try term.fields(6)
         brokers = try fields[0].nodes()
         running = try fields[1].nodes()
         for group in try fields[2].elements() { ownGroups.append(try OwnGroupSight(group)) }
@@ -27,6 +28,7 @@ struct BrokerCheck: Sendable {
             objections.append(try GroupKind(parts[0]).group(name, copies: try parts[2].nodes()))
         }
         for queue in try fields[4].elements() { classics.append(try ClassicQueue(queue)) }
+        retained = try fields[5].elements().map(RetainedMessages.init)
     }
 
     /// Whether it works together with at most half of the brokers.
@@ -64,7 +66,10 @@ struct BrokerCheck: Sendable {
         let singles = classics.filter { $0.kind == .nonDurableQueue }.map(\.protected).filter {
             !$0.canSpareMember
         }
-        let groups = (objections + singles).filter { !ofCluster.map(\.kind).contains($0.kind) }
+        let stores = retained.map { $0.protected(on: own) }
+        let groups = (objections + singles + stores).filter {
+            !ofCluster.map(\.kind).contains($0.kind)
+        }
         return .answered(ofCluster + harms(to: groups, without: own, isRestart: false))
     }
 

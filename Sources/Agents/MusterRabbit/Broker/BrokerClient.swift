@@ -88,6 +88,11 @@ final class BrokerClient: Sendable {
         try await call("has_start_blocker", .list([])) == .atom("true")
     }
 
+    /// Whether `shrink_coordinator` is tested with the release of this broker.
+    func canShrinkCoordinator() async throws(ErlangProblem) -> Bool {
+        try await call("can_shrink_coordinator", .list([])) == .atom("true")
+    }
+
     /// The empty queues among these, and among all of this broker that have never had a leader.
     func emptyQueues(among queues: [QueueName]) async throws(ErlangProblem) -> [EmptyQueue] {
         let names = queues.map { ErlangTerm.tuple([.text($0.host), .text($0.queue)]) }

@@ -28,6 +28,9 @@ package struct BrokerSight: Hashable, Sendable {
     /// The classic queues of this broker.
     var classics: [ClassicQueue] = []
     var ownGroups: [OwnGroupSight] = []
+    var retained: [RetainedMessages] = []
+    /// Nil if the broker has not told in time.
+    var software: BrokerSoftware?
 
     /// A fault for which RabbitMQ has no alarm.
     enum Defect: String, Sendable {
@@ -110,7 +113,7 @@ package struct BrokerSight: Hashable, Sendable {
 extension BrokerSight {
     /// The result of `observe`.
     package init(_ term: ErlangTerm) throws(ErlangTerm.Mismatch) {
-        let fields = try term.fields(14)
+        let fields = try term.fields(16)
         reconciles = try fields[0].bool()
         hasLearners = try fields[1].bool()
         disk = fields[2].isUndefined ? nil : try fields[2].string()
@@ -133,6 +136,8 @@ extension BrokerSight {
         for stream in try fields[11].elements() { streams.append(try Stream(stream)) }
         for queue in try fields[12].elements() { classics.append(try ClassicQueue(queue)) }
         for group in try fields[13].elements() { ownGroups.append(try OwnGroupSight(group)) }
+        retained = try fields[14].elements().map(RetainedMessages.init)
+        software = fields[15].isUndefined ? nil : try BrokerSoftware(fields[15])
     }
 }
 

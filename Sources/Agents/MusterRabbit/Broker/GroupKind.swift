@@ -13,6 +13,8 @@ struct GroupKind: Hashable, Sendable {
     static let nonDurableQueue = GroupKind(words: "non-durable queue")
     /// A durable classic queue that has messages which a restart drops. Only the check tells it apart.
     static let transientMessageQueue = GroupKind(words: "transient-message queue")
+    /// Has `RetainedMessages`.
+    static let mqttStore = GroupKind(words: "MQTT store")
 
     var storage: ProtectedGroups.Storage {
         self == .nonDurableQueue || self == .transientMessageQueue ? .memory : .disk

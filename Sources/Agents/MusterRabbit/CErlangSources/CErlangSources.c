@@ -21,6 +21,8 @@ static const unsigned char broker_module[] = {
 #embed "../Erlang/broker/partial_failure.erl" suffix(,)
 #embed "../Erlang/broker/check.erl" suffix(,)
 #embed "../Erlang/broker/sizes.erl" suffix(,)
+#embed "../Erlang/broker/retained.erl" suffix(,)
+#embed "../Erlang/broker/software.erl" suffix(,)
 #embed "../Erlang/broker/common.erl" suffix(,)
     0};
 

@@ -6,15 +6,24 @@ package import MusterModel
 /// That file is a shell program. It is not run, so values that it computes are unknown.
 package struct RabbitSettings: Sendable {
     private var values: [String: String] = [:]
+    /// The settings whose values the file computes.
+    private var computed: Set<String> = []
+    private let programFolders: [String]
 
     private static let prefix = "RABBITMQ_"
 
     package init(environment: [String: String]) {
+        programFolders = (environment["PATH"] ?? "").split(separator: ":").map(String.init)
         let path = environment["RABBITMQ_CONF_ENV_FILE"] ?? "/etc/rabbitmq/rabbitmq-env.conf"
         // Most installations have no settings there, or no such file.
         let bytes = (try? LocalFile.content(of: path, max: 1 << 20)) ?? []
         for line in String(decoding: bytes, as: UTF8.self).split(separator: "\n") {
-            if let (name, value) = Self.assignment(line) { set(name, value) }
+            guard let (name, value) = Self.assignment(line) else { continue }
+            if value.contains(where: "$`\\".contains) {
+                computed.insert(String(name.trimmingPrefix(Self.prefix)))
+            } else {
+                set(name, value)
+            }
         }
         for (name, value) in environment where name.hasPrefix(Self.prefix) { set(name, value) }
     }
@@ -36,6 +45,15 @@ package struct RabbitSettings: Sendable {
         return path.hasSuffix(".conf") || path.hasSuffix(".config") ? path : path + ".conf"
     }
 
+    package var installation: RabbitInstallation {
+        let usual =
+            computed.contains("ENABLED_PLUGINS_FILE") ? nil : "/etc/rabbitmq/enabled_plugins"
+        let ignoresFile = values["ENABLED_PLUGINS"] != nil || computed.contains("ENABLED_PLUGINS")
+        return RabbitInstallation(
+            pluginsFile: ignoresFile ? nil : values["ENABLED_PLUGINS_FILE"] ?? usual,
+            programFolders: programFolders)
+    }
+
     private mutating func set(_ name: String, _ value: String) {
         if value.isEmpty { return }
         values[name.hasPrefix(Self.prefix) ? String(name.dropFirst(Self.prefix.count)) : name] =
@@ -52,8 +70,7 @@ package struct RabbitSettings: Sendable {
         } else {
             value = value.prefix { !$0.isWhitespace && $0 != ";" }
         }
-        guard words.count == 1, let name = words.first, !value.contains(where: "$`\\".contains)
-        else { return nil }
+        guard words.count == 1, let name = words.first else { return nil }
         return (String(name), String(value))
     }
 }

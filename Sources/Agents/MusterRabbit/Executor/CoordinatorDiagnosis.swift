@@ -28,17 +28,20 @@ struct CoordinatorDiagnosis {
         }
         let names = missing.map { "\"\($0)\"" }.joined(separator: ", ")
         // The next observation asks again.
-        guard areLost,
+        guard areLost, let canShrink = try? await context.client.canShrinkCoordinator(),
             let command = try? await context.client.command(
                 calling: "shrink_coordinator([\(names)])")
         else { return [] }
+        let lastResort =
+            canShrink
+            ? "otherwise run `\(command)` on its machine, and the other members continue with what they know"
+            : "Muster has no other repair for this release of RabbitMQ"
         return [
             NodeProblem(
                 .other, kind: "coordinatorWithoutMajority",
                 "the stream coordinator has no majority, and its missing members were removed or have lost their disks",
                 advice:
-                    "if one of these disks still exists, start its broker with it; otherwise run `\(command)` "
-                    + "on its machine, and the other members continue with what they know")
+                    "if one of these disks still exists, start its broker with it; \(lastResort)")
         ]
     }
 

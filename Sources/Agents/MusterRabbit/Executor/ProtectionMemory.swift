@@ -1,7 +1,7 @@
 internal import MusterModel
 
 /// Turns observations into the groups that Muster protects and does not place: RabbitMQ's own groups, and
-/// the streams and classic queues of this broker.
+/// the streams, classic queues and retained messages of this broker.
 struct ProtectionMemory: Sendable {
     private var ownGroups: [GroupKind: GroupProgress] = [:]
     private var streams: [QueueName: GroupProgress] = [:]
@@ -18,9 +18,10 @@ struct ProtectionMemory: Sendable {
         // working replica. The agents of the other side report it.
         var sight = sight
         sight.streams.removeAll { split?.isOutdated(about: $0.nodes) == true }
+        let stores = sight.retained.map { $0.protected(on: own) }
         let groups =
             noteOwnGroups(sight, during: split, now: now) + noteStreams(sight, of: own, now: now)
-            + sight.classics.map(\.protected)
+            + sight.classics.map(\.protected) + stores
         return split?.marking(groups) ?? groups
     }
 

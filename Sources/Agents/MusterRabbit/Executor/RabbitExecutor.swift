@@ -111,6 +111,7 @@ package final class RabbitExecutor: Executor {
             member: isBlank ? nil : sight.disk, problems: problems)
         seen.unreached = sight.nodes.filter { $0 != options.node && !sight.connected.contains($0) }
         addSpace(to: &seen)
+        seen.settings = sight.software?.settings
         // The next observation reports a broker that has just stopped.
         seen.serverStart = try? await client.start()
         seen.protected = protection.withLock {
@@ -215,7 +216,9 @@ package final class RabbitExecutor: Executor {
     ) async throws(ExecutorProblem) -> NodeObservation {
         if await isBlank {
             let problems = [await problemOfStrangers(), problemOfEarlierDisk, problem]
-            return NodeObservation(blank: true, problems: problems.compactMap(\.self))
+            var seen = NodeObservation(blank: true, problems: problems.compactMap(\.self))
+            seen.settings = options.disk.settings.installation.software.settings
+            return seen
         }
         // Without the log, the general advice is still right.
         let others = (try? await roster()) ?? SortedMap()
@@ -235,6 +238,10 @@ package final class RabbitExecutor: Executor {
             list: groups.map {
                 NodeGroup(group: $0, capabilities: capabilities, applied: nil)
             }, groups: reports, problems: [problemOfEarlierDisk, cause].compactMap(\.self))
+        // A stopped member keeps its demands. Any other broker may be prepared for a join meanwhile.
+        if [.known, .removed].contains(others[options.node]?.membership) {
+            seen.settings = options.disk.settings.installation.software.settings
+        }
         seen.space = DiskSpace(of: folder.path)
         return seen
     }

@@ -19,7 +19,7 @@ check_booted() ->
       true -> lasting_objections(Brokers);
       false -> []
     end,
-    {Brokers, Running, own_groups(Brokers), Objections, checked_classics()}
+    {Brokers, Running, own_groups(Brokers), Objections, checked_classics(), retaining_hosts()}
   catch _:Why -> {failed, unicode:characters_to_binary(io_lib:format("~0tP", [Why, 20]))}
   end.
 

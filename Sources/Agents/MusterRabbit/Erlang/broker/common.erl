@@ -48,6 +48,8 @@ confirm(Ids) ->
 %% A leader numbers its queries, and asks only members that have not answered a later one. If it was
 %% elected right after its restart, they have the numbers of an earlier term, and it answers no query
 %% until it has counted as far. Skipping numbers confirms nothing: each query still needs a majority.
+%% This overwrites the state of Ra, so it runs only in the lines that are tested with it. The Ra of
+%% RabbitMQ 4.1 does not have the fault.
 catch_up(Id) ->
   Skip = fun({leader, Data}) ->
     #{query_index := Own, cluster := Cluster} = State = element(3, Data),
@@ -55,7 +57,7 @@ catch_up(Id) ->
     true = Newest > Own,
     {leader, setelement(3, Data, State#{query_index := Newest})}
   end,
-  catch sys:replace_state(Id, Skip, 500).
+  is_of_line(["3.10", "3.12", "3.13", "4.0"]) andalso (catch sys:replace_state(Id, Skip, 500)).
 
 view_now(Id, Confirmed) -> [State] = look([Id]), view(Id, State, Confirmed).
 

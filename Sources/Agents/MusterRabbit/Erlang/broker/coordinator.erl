@@ -104,7 +104,13 @@ shrink_coordinator(Texts) ->
       false -> {error, "the members of the coordinator have changed; ask `muster status` again"}
     end
   end,
-  global:trans({muster_coordinator, self()}, Shrink, running(nodes_known(), none), 5).
+  case can_shrink_coordinator([]) of
+    true -> global:trans({muster_coordinator, self()}, Shrink, running(nodes_known(), none), 5);
+    false -> {error, "this repair is not tested with this release of RabbitMQ"}
+  end.
+
+%% The repair overwrites the state of Ra, so it runs only in the lines that are tested with it.
+can_shrink_coordinator(_) -> is_of_line(["3.10", "4.3"]).
 
 %% The restart deposes a leader. Only one member learns the new list before the election, so no other
 %% can win it.

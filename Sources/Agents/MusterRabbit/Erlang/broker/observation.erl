@@ -4,7 +4,7 @@
 -export([observe/1, started/1, names/1, record/1, claim/1, change/1, release/1, held/1,
   forget/1, join/1, join_coordinator/1, check/1, sizes/1, witnesses/1, last_copies/1, give_up/1,
   make_up/1, has_start_blocker/1, stranded/1, empty_queues/1, admits/1, locked_out/1,
-  split/1, module/1, surviving_members/1]).
+  split/1, module/1, surviving_members/1, can_shrink_coordinator/1]).
 %% The advice of `muster status` names these.
 -export([finish_declarations/0, shrink_coordinator/1, restore_streams/0, dismiss/1,
   unite_coordinators/0]).
@@ -51,7 +51,7 @@ sight(Globals) ->
     nodes(), partitions(), records(Globals), alarms() ++ defects(All),
     [Queue || {Q, Queue} <- Seen, is_current(Q) orelse incarnation(Q) =:= undefined],
     is_in_maintenance(node()), stream_sights(All), [classic(Q) || Q <- classic_queues(All)],
-    own_groups(nodes_known())}.
+    own_groups(nodes_known()), retaining_hosts(), software()}.
 
 %% {Record, Sight} for each of these quorum queues that has a member here.
 member_sights(Queues) ->
