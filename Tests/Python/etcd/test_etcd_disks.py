@@ -215,6 +215,7 @@ class DiskTests(unittest.TestCase):
             peers = ",".join(f"{'other' if each is original else each.name}={each.peer}" for each in etcd.servers)
             copy.start(etcd.servers, "existing", "--initial-cluster", peers)
             wait_for("the copy runs", copy.is_healthy)
+            wait_for("Muster has seen it", lambda: muster.roles(name))
             muster.request("remove", name)
             wait_for("the copy is gone", lambda: len(post(original.client, "cluster/member/list", {})["members"]) == 3)
             self.assertEqual(self.member_id(etcd, original.name), before)

@@ -182,7 +182,11 @@ class KeptTests(unittest.TestCase):
         self.assertEqual({ask("e2") for _ in range(20)}, {409})
         self.assertEqual(self.events("requestRejected", "requestCompleted"), answers)
         self.assertEqual(ask("e1"), 200, "a repetition")
-        self.log.muster("release", "e1", *WAIT)
+        # Two programs may share the credential, so a plain release only lists their permits.
+        listed = re.findall(r"--permit (\S+)", self.log.muster("release", "e1", *WAIT, code=6).stdout)
+        self.assertEqual(len(listed), 2)
+        for permit in listed:
+            self.log.muster("release", "e1", "--permit", permit, *WAIT)
 
     def follow_the_recipes(self):
         restart = self.log.folder / "systemctl"
