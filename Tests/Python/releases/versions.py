@@ -49,7 +49,7 @@ def library(package: str, oldest: str, newest: str) -> list[Release]:
 # The whole suites. Tests under systemd use the installed release, and some tests of RabbitMQ are about the store Mnesia.
 ETCD = ("etcd-two-of-five", "etcd-stories", "etcd-agents", "etcd-blame", "etcd-disks", "etcd-health", "etcd-keeper", "etcd-kept",
         "etcd-operations", "etcd-permits", "etcd-returning-disks", "etcd-servers", "etcd-settings", "etcd-watch", "cut-link-etcd")
-RABBITMQ = ("rabbitmq-story", "rabbitmq-advice", "rabbitmq-copies")
+RABBITMQ = ("rabbitmq-story", "rabbitmq-advice", "rabbitmq-copies", "rabbitmq-replacement")
 NATS = ("nats-story", "nats-consumers", "nats-copies", "nats-setups", "nats-stops")
 ZOOKEEPER = ("zookeeper-story", "zookeeper-catching-up", "zookeeper-setups", "zookeeper-stops")
 ETCD_SMOKE = ("etcd-stories:*a_leader_is_removed", "etcd-stories:*comes_back_with_an_empty_disk")
@@ -91,7 +91,10 @@ If a controller does not know a request of the agent, `muster status` names it."
         fetched(fetching.rabbitmq, "4.3.6", "Debian sid", *RABBITMQ),
     ], """\
 The step `rabbitmq-upgrade` upgrades running brokers from 4.1.3 to 4.2.5, and then moves them to the store Khepri. If a
-broker lacks a function that the agent needs, `muster status` names it."""),
+broker lacks a function that the agent needs, `muster status` names it.
+
+Two repairs overwrite Ra's state, and run only where they are tested. The agent raises a leader's query counter on 3.10, 3.12, 3.13 and 4.0.
+The repair of a stream coordinator without a majority exists for 3.10 and 4.3."""),
     System("NATS", [
         Release("2.9.10", "Debian 12", "nats", "nats-server"),
         fetched(fetching.nats, "2.10.27", "Debian 13", "nats-story:*come_and_go*", "nats-consumers"),
