@@ -194,7 +194,8 @@ class KeptTests(unittest.TestCase):
         restart.chmod(0o755)
         (self.log.folder / "play.yaml").write_text(recipe("yaml") + '  gather_facts: false\n  environment: {NODE: "{{ inventory_hostname }}"}\n')
         unit = "\n".join(re.findall(r"ExecStart=(.*)", recipe("ini"))).replace("%H", "e1")
-        play = [sys.executable, "-m", "ansible", "playbook", "-c", "local", "-i", "e2,e3", "-e", f"ansible_python_interpreter={sys.executable}", "play.yaml"]
+        play = [sys.executable, "-m", "ansible", "playbook", "-c", "local", "-i", "e2,e3", "-e", f"ansible_python_interpreter={sys.executable}",
+                "-e", "ticket=4711", "play.yaml"]
         variables = {**self.log.environment, "NODE": "e1", "HOME": str(self.log.folder), "LC_ALL": "C.UTF-8"}
         for words in (["sh", "-ec", unit], play):
             done = subprocess.run(words, cwd=self.log.folder, env=variables, input="", capture_output=True, text=True, timeout=PATIENCE, check=False)
