@@ -49,7 +49,7 @@ class ChartCase(unittest.TestCase):
         try:
             return wait_for(what, fact, every=1)
         except TimeoutError:
-            print(self.api.run("kubectl get pods"), self.muster("status"), self.muster("log")[-8000:])
+            print(self.api.run("kubectl get pods,pvc -o wide; kubectl get events | tail -n 30"), self.muster("status"), self.muster("log")[-8000:])
             for path in sorted(self.folder.glob("*.log")):
                 print(path.name, path.read_text()[-3000:], sep="\n")
             raise

@@ -64,7 +64,8 @@ class ControlPlane:
         wait_for("the API server", lambda: not self.attempt("kubectl get --raw /readyz").returncode, every=1)
         common = "--kubeconfig kubeconfig --secure-port 0 --leader-elect=false"
         self.start(f"kube-controller-manager {common} --use-service-account-credentials --controllers {CONTROLLERS} --node-monitor-grace-period 30s")
-        self.start(f"kube-scheduler {common}")
+        # The stand-in binds a volume at once. A scheduler that misses this would try its pod again only after five minutes.
+        self.start(f"kube-scheduler {common} --pod-max-in-unschedulable-pods-duration 10s")
         wait_for("the controllers", lambda: self.get("serviceaccounts/default"), every=0.5)
         print(self.run("kubectl version; helm version --short"), flush=True)
         return self
