@@ -80,6 +80,8 @@ class ServedEtcdTests(SystemdCase):
         self.wait_for_voters("e1", "e2", "e4")
 
     def restore_the_older_backup(self) -> None:
+        self.manager.run("systemctl disable --now muster-manager; cp -r /var/lib/muster/muster.db.access /var/backups; rm -r /var/lib/muster")
+        self.manager.run(script("A fresh machine"))
         self.manager.run(script("Outages"))
         self.wait("node/e4=member", "node/e4=up", "node/e3=removed", "group/etcd=healthy")
         self.assertEqual(self.ask("log", "--event", "commandIssued", "-o", "jsonl"), "")
