@@ -55,7 +55,9 @@ struct StuckWorkAdviser: ComponentWithAllocator {
                 adviceToCancelOrOverride(changeOf: .change(node), refusal)
             case .change(let node)
             where nodes[node].flatMap(cluster.refusalIfOnlyLeaderReportsLoss) != nil:
-                [cluster.adviceToReplaceDisk(of: node)]
+                adviser.wouldBeAccepted(cluster.adviceToReplaceDisk(of: node))
+                    ? [cluster.adviceToReplaceDisk(of: node)]
+                    : [adviceToClearDiskDespiteCopies(of: node)]
             case .change(let node) where refusal?.code == .storeRegressed:
                 [
                     Advice(

@@ -113,7 +113,9 @@ package struct CopyRebuilding: RuleComponent {
 
     private func isRunningAndNotLeaving(_ nodeState: NodeState) -> Bool {
         let node = nodeState.identity.node
-        let leaves = changes[node].map { $0.kind.removesMember && !$0.isInPlace } ?? false
+        let leaves =
+            changes[node].map { $0.kind.removesMember && !$0.isInPlace } == true
+            || seats[node, nil].map { $0.want == .stopped && !$0.isDone } == true
         let awaitsReplacement = cluster.refusalIfMemberOnOtherDisk(nodeState.identity) != nil
         let listsNoGroup = nodeState.groups.isEmpty && !cluster.groups(of: node).isEmpty
         return nodeState.agent.isHeard && !leaves && !awaitsReplacement && !listsNoGroup

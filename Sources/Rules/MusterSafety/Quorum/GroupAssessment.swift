@@ -11,8 +11,6 @@ package struct GroupAssessment {
     private let availability: GroupAvailability
     /// A slow agent explains no contact that is older than this.
     private static let slowContactAgeMax = Duration.seconds(300)
-    /// How long a report usually takes at most to reach the log.
-    private static let reportDelay = Duration.milliseconds(500)
 
     package init(_ group: ObservedGroup) {
         self.group = group
@@ -53,10 +51,11 @@ package struct GroupAssessment {
 
     /// Whether a majority may have a leader whose report is only late. One candidate says nothing about the others.
     private var mayWorkUnreported: Bool {
-        guard availability.freshLeaderReport == nil else { return false }
+        let hasFreshView = availability.freshLeaderReport != nil
         return possibleVoterLists.contains { voters in
+            if hasFreshView && voters.sorted() == group.voters { return false }
             // A voter that still follows speaks for servers whose agents are down.
-            let isLed = voters.contains { leader(of: $0) != nil }
+            let isLed = !hasFreshView && voters.contains { leader(of: $0) != nil }
             let mayFollow = voters.count { voter in
                 let mayReport = group.nodes[voter].map { $0.agent != .down } ?? false
                 return (isLed || mayReport) && !isStopped(voter) && !hasNoLeader(voter)
@@ -86,7 +85,8 @@ package struct GroupAssessment {
     /// The report of an earlier start is outdated, because the server may have started with its agent.
     private func isStopped(_ voter: NodeID) -> Bool {
         if let report = group.recentSelfReport(of: voter), group.nodes.isCurrent(report.identity) {
-            return report.state == .stopped && !wasReached(voter, after: report.heard.appended)
+            return report.state == .stopped
+                && !mayHaveConfirmedLeader(voter, after: report.heard.appended)
         }
         guard let node = group.situation.cluster.nodes[voter], node.agent.isHeard else {
             return false
@@ -94,12 +94,12 @@ package struct GroupAssessment {
         return node.serverFailure?.isStopped == true
     }
 
-    /// Whether a confirmed leader has had contact with the server clearly later, so that it has started again.
-    private func wasReached(_ voter: NodeID, after moment: Timestamp) -> Bool {
+    /// A server may have started again since its last report. Two stops at different times are no loss.
+    private func mayHaveConfirmedLeader(_ voter: NodeID, after moment: Timestamp) -> Bool {
         guard let latest = availability.freshLeaderReport, latest.view.confirmed,
-            !group.missingEvidence[.contactAge], let age = group.view(of: voter)?.contactAge
+            let age = group.view(of: voter)?.contactAge
         else { return false }
-        return latest.heard.appended - age > moment + Self.reportDelay
+        return latest.heard.appended > moment && age <= group.policy.lease
     }
 
     /// The voters that may have confirmed the leader, and have not failed since.

@@ -11,10 +11,7 @@ struct CopyJudge {
     func judgements(of command: Command, in world: World) -> [Judgement] {
         world.streams.losingCopy(by: command).map { stream in
             guard stream.nodesWithCurrentCopy == [command.node] else { return .kept }
-            // A move that was already running may carry out a removal whose request names the stream.
-            let isNamed =
-                world.state.changes[command.node]?.riskedGroups.contains(stream.name) == true
-            if stream.isRisked(by: command) || isNamed || givenUp.contains(stream.name) {
+            if world.isRisked(stream, by: command) || givenUp.contains(stream.name) {
                 return .excused(.riskAccepted)
             }
             // Muster cannot know of a stream that neither a report nor the engine's check names.

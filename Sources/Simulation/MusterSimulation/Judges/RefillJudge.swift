@@ -16,7 +16,7 @@ struct RefillJudge {
         return world.streams.losingCopy(by: command).map { stream in
             let judgement = judgement(of: stream, without: node, deed: "leaves")
             if judgement.breach == nil { return judgement }
-            if stream.isRisked(by: command) { return .excused(.riskAccepted) }
+            if world.isRisked(stream, by: command) { return .excused(.riskAccepted) }
             // A dead node leaves its groups at once.
             return hasKeptReporting(node) ? judgement : .excused(.reportsInterrupted)
         }

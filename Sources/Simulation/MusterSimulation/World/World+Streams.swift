@@ -78,6 +78,12 @@ extension World {
 
     // MARK: The judges
 
+    /// A move that was already running may carry out a removal whose request names the stream.
+    func isRisked(_ stream: SimulatedStreams.Stream, by command: Command) -> Bool {
+        stream.isRisked(by: command)
+            || state.changes[command.node]?.riskedGroups.contains(stream.name) == true
+    }
+
     mutating func judgeCopies(before command: Command) throws {
         try demand(copyJudge.judgements(of: command, in: self), about: .lastCopies)
         try demand(RefillJudge(world: self).judgements(of: command), about: .refills)
