@@ -107,8 +107,10 @@ package struct GroupAssessment {
         let intact = group.voters.filter {
             mayHaveData($0) && !isStopped($0) && group.selfReportedState($0) != .candidate
         }
+        // Such an age is that of an agent's report, and says nothing about its server.
+        if group.missingEvidence[.contactAge] { return intact }
         // If a failed voter may have given the confirmation, it says nothing about a silent one that the leader misses.
-        let countsSilent = intact.count == group.voters.count || group.missingEvidence[.contactAge]
+        let countsSilent = intact.count == group.voters.count
         return intact.filter { voter in
             (countsSilent || group.nodes[voter]?.agent.isHeard == true)
                 && group.view(of: voter)?.contactAge ?? .zero <= Self.slowContactAgeMax
