@@ -51,6 +51,7 @@ final class EtcdFollowerLinks: Sendable {
         else { return nil }
         if case .guarded(let until) = earlier, .now < until { return earlier }
         let request = HTTPExchange(place: page, limit: options.limit, security: options.security)
+        // The plain connection below tells what a failure means.
         if (try? await request.run()) != nil { return .open }
         do throws(HTTPExchange.Failure) {
             _ = try await HTTPExchange(place: port, limit: options.limit).run()

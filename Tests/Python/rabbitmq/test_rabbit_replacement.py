@@ -67,7 +67,7 @@ def retained_messages_forbid_only_the_removal(muster, old, port):
     assert "MQTT" not in muster.run("remove", old.name, "--dry-run", check=False).stdout
     mqtt_client.retain(port, "door", "open")
     until("Muster knows the message", lambda: any(name in each["sentence"] for each in muster.events("inventoryChanged")))
-    assert f"the MQTT store {name} would lose its data" in refusal(muster, "remove", old.name)
+    assert f"the MQTT retainer {name} would lose its data" in refusal(muster, "remove", old.name)
 
     muster.run("permit", old.name, "--name", "kernel", "--wait")
     stop(old)

@@ -14,7 +14,7 @@ struct GroupKind: Hashable, Sendable {
     /// A durable classic queue that has messages which a restart drops. Only the check tells it apart.
     static let transientMessageQueue = GroupKind(words: "transient-message queue")
     /// Has `RetainedMessages`.
-    static let mqttStore = GroupKind(words: "MQTT store")
+    static let mqttStore = GroupKind(words: "MQTT retainer")
 
     var storage: ProtectedGroups.Storage {
         self == .nonDurableQueue || self == .transientMessageQueue ? .memory : .disk
