@@ -183,23 +183,36 @@ class KeptTests(unittest.TestCase):
         self.assertEqual(self.events("requestRejected", "requestCompleted"), answers)
         self.assertEqual(ask("e1"), 200, "a repetition")
         # Two programs may share the credential, so a plain release only lists their permits.
-        listed = re.findall(r"--permit (\S+)", self.log.muster("release", "e1", *WAIT, code=6).stdout)
-        self.assertEqual(len(listed), 2)
+        self.release_by_ids("e1", count=2)
+
+    def release_by_ids(self, name, count):
+        listed = re.findall(r"--permit (\S+)", self.log.muster("release", name, *WAIT, code=6).stdout)
+        self.assertEqual(len(listed), count)
         for permit in listed:
-            self.log.muster("release", "e1", "--permit", permit, *WAIT)
+            self.log.muster("release", name, "--permit", permit, *WAIT)
 
     def follow_the_recipes(self):
         restart = self.log.folder / "systemctl"
         restart.write_text(f"#!/bin/sh\nkill $(sed -n 's/.*the server is started process=//p' {self.log.folder}/$NODE.txt | tail -n 1)\n")
         restart.chmod(0o755)
-        (self.log.folder / "play.yaml").write_text(recipe("yaml") + '  gather_facts: false\n  environment: {NODE: "{{ inventory_hostname }}"}\n')
+        tasks = recipe("yaml").replace("muster finish", "muster finish --settle 3s")
+        (self.log.folder / "play.yaml").write_text(tasks + '  gather_facts: false\n  environment: {NODE: "{{ inventory_hostname }}"}\n')
         unit = "\n".join(re.findall(r"ExecStart=(.*)", recipe("ini"))).replace("%H", "e1")
         play = [sys.executable, "-m", "ansible", "playbook", "-c", "local", "-i", "e2,e3", "-e", f"ansible_python_interpreter={sys.executable}",
                 "-e", "ticket=4711", "play.yaml"]
         variables = {**self.log.environment, "NODE": "e1", "HOME": str(self.log.folder), "LC_ALL": "C.UTF-8"}
-        for words in (["sh", "-ec", unit], play):
+
+        def run(words):
             done = subprocess.run(words, cwd=self.log.folder, env=variables, input="", capture_output=True, text=True, timeout=PATIENCE, check=False)
             self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+        run(["sh", "-ec", unit])
+        wait_for("e1 has stopped", lambda: self.events("stopAllowed", "nodeWentAway")[-1] == ("nodeWentAway", "e1"))
+        self.wait_until_ready("e1")
+        # Only the server has restarted, so the permit still awaits the reboot.
+        self.log.muster("permit", "e2", "--name", "early", *WAIT, code=6)
+        self.log.muster("release", "e1", "--name", "reboot", *WAIT)
+        run(play)
         self.wait_until_calm()
         kinds = ("stopAllowed", "nodeWentAway", "nodeReleased")
         self.assertEqual(self.events(*kinds)[-9:], [(kind, name) for name in NAMES for kind in kinds])
@@ -248,8 +261,7 @@ class KeptTests(unittest.TestCase):
         self.assertIsNone(refusal("e9", "waiting"))
         self.assertIn("unknownNode", refusal("--help"))
         self.assertIn("Kubernetes answers 500", refusal("e1", operation="CREATE", subResource="eviction", oldObject=None))
-        # The recipe has had a permit of e1 under the default name, so a release under that name may mean it.
-        self.log.muster("release", "e1", "--as", "carl", *WAIT)
+        self.release_by_ids("e1", count=1)
         wait_for("the gate has seen that", lambda: not refusal("e2", dryRun=True))
         self.log.kill(self.manager)
         wait_for("nothing is allowed without a manager", lambda: "no manager" in refusal("e1"))
