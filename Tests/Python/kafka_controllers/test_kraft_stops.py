@@ -36,8 +36,10 @@ class PermitTests(test_kraft_controllers.ControllerCase):
         self.first, second, third = (self.kraft.new(is_broker=True) for _ in range(3))
         plain = Broker(self.kraft)
         for each in self.kraft.controllers:
-            # Kafka lists a broker that has failed as in sync for this long.
-            each.more |= {"min.insync.replicas": 2, "broker.session.timeout.ms": 600_000, "replica.lag.time.max.ms": 600_000}
+            # Kafka lists a broker that has failed as in sync for the length of its session. A restarted broker may have to wait
+            # for the end of that session, and gives up at the limit of its registration.
+            each.more |= {"min.insync.replicas": 2, "broker.session.timeout.ms": 45_000, "replica.lag.time.max.ms": 600_000,
+                          "initial.broker.registration.timeout.ms": 200_000}
         plain.format()
         plain.start()
         self.form(self.first, second, third, options=lambda each: ["--kafka-broker", each.broker])
