@@ -203,7 +203,7 @@ class RulesTests(unittest.TestCase):
             with self.subTest(name):
                 self.assertTrue(files, "the rule looks at no file")
                 found = [f"{file.path}:{number}: {text}" for file in files for number, text in findings(file)]
-                self.assertFalse(found, "\n" + "\n".join(found))
+                self.assertFalse(found, f"the rule is that {name}:\n" + "\n".join(found))
 
     def test_a_rule_finds_what_breaks_it(self):
         for name, applies, findings, sample in RULES:

@@ -24,6 +24,7 @@ def jargon(file: File) -> list[str]:
 class SentenceTests(unittest.TestCase):
     def test_sentences_use_plain_words(self) -> None:
         files = [file for file in tree() if file.module and file.is_swift and not TECHNICAL.match(file.path)]
-        self.assertEqual([f"{file.path}: {text}" for file in files for text in jargon(file)], [])
+        self.assertEqual([f"{file.path}: {text}" for file in files for text in jargon(file)], [],
+                         "say it without the words of JARGON, or add another meaning of one to OTHER_MEANINGS")
         for sentence in ("nothing was appended", r"the saga of \(node)", r"in configuration \(version)"):
             self.assertTrue(jargon(File("Sample.swift", f'let text = "{sentence}"')), sentence)

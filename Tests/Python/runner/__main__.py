@@ -56,7 +56,7 @@ def print_status(results: list[Result]) -> int:
         of_part = list(group)
         passed = sum(result.outcome == "passed" for result in of_part)
         minutes = sum(result.seconds for result in of_part) / 60
-        print(f"{part.name:20}{passed:3} of {len(of_part):2} steps passed, {minutes:5.1f} minutes of tests")
+        print(f"{part.name:20}{passed:3} of {len(of_part):2} steps passed, {minutes:5.1f} minutes if run one by one")
         for outcome in ("FAILED", "skipped", "missing"):
             if names := [result.step.name for result in of_part if result.outcome == outcome]:
                 print(f"    {outcome}: {' '.join(names)}")
@@ -139,6 +139,9 @@ if __name__ == "__main__":
         sys.exit(main())
     except subprocess.CalledProcessError as error:
         sys.exit(f"test: {error.cmd[0]} ended with {error.returncode}")
+    except BrokenPipeError:
+        # The reader has seen enough, and nothing more can be printed.
+        os._exit(128 + signal.SIGPIPE)
     except KeyboardInterrupt:
         print("test: interrupted; `--resume` goes on with the tests that have not passed", file=sys.stderr)
         sys.exit(130)
