@@ -12,15 +12,15 @@ struct ReferenceTests {
         #expect(Table.program.problems().isEmpty, "\(Table.program.problems())")
     }
 
-    @Test func `docs/reference.md is equal to the output of muster reference`() async throws {
+    @Test func `docs/reference/commands.md is equal to the output of muster reference`() async throws {
         let file = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-            .deletingLastPathComponent().appending(path: "docs/reference.md")
+            .deletingLastPathComponent().appending(path: "docs/reference/commands.md")
         let written = try String(contentsOf: file, encoding: .utf8)
         try await Scene.with { scene in
             let printed = try await scene.muster("reference").out
             #expect(
                 printed == written,
-                "update the file: .build/debug/muster reference > docs/reference.md")
+                "update the file: .build/debug/muster reference > docs/reference/commands.md")
         }
     }
 

@@ -6,7 +6,7 @@ import MusterTools
 import MusterWire
 import Testing
 
-/// Runs the commands and the script of docs/guides/journal.md.
+/// Runs the commands and the script of docs/reference/journal.md.
 @Suite(.timeLimit(.minutes(30)))
 struct AuditingGuideTests {
     private static let names = ["orders", #"or"de\rs é"#].map(ClusterID.init(unchecked:))
@@ -15,7 +15,7 @@ struct AuditingGuideTests {
         let root = URL(filePath: #filePath).deletingLastPathComponent()
             .deletingLastPathComponent().deletingLastPathComponent()
         return try String(
-            contentsOf: root.appending(path: "docs/guides/journal.md"), encoding: .utf8)
+            contentsOf: root.appending(path: "docs/reference/journal.md"), encoding: .utf8)
     }
 
     /// The first code block in this language.

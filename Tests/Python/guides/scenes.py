@@ -17,7 +17,8 @@ from guides.transcript import Page
 
 
 def guide(name: str) -> Page:
-    return Page(ROOT / f"docs/guides/{name}.md")
+    of_engine = ROOT / f"docs/engines/{name}.md"
+    return Page(of_engine if of_engine.exists() else ROOT / f"docs/guides/{name}.md")
 
 
 class Scene(contextlib.ExitStack):

@@ -4,6 +4,7 @@ With MUSTER_REWRITE=1, output that differs is written to the guide. Review the d
 """
 import pytest
 from etcd import systemd_machines
+from fixtures.built import ROOT
 
 from guides.scenes import SCENES, WITH_KAFKA, Scene, guide
 
@@ -12,7 +13,7 @@ BEGINNINGS = ("auditing", "existing-etcd", "nats", "publishing", "zookeeper")
 
 
 def of_guide(name: str):
-    pages = [f"docs/guides/{page}.md" for page in (name, *BEGINNINGS)]
+    pages = [str(guide(page).path.relative_to(ROOT)) for page in (name, *BEGINNINGS)]
     needs = [pytest.mark.kafka] if name in WITH_KAFKA else []
     return pytest.param(name, marks=[pytest.mark.step(f"guide-{name}", "guides"), pytest.mark.reads(*pages), *needs])
 

@@ -1,4 +1,4 @@
-"""Follows docs/guides/kubernetes-recovery.md after the loss of most volumes, and of all."""
+"""Follows docs/engines/kubernetes-recovery.md after the loss of most volumes, and of all."""
 import pytest
 from guides.scenes import guide
 

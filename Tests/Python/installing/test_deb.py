@@ -176,7 +176,7 @@ class Debian12Tests(TemporaryFolderTests):
     def test_the_guide_installs_and_removes_it(self):
         shutil.copy(PACKAGE, self.debian)
         with Terminal(*self.entrance()) as terminal:
-            Reader({"n1": terminal}).follow(Page(ROOT / "docs/guides/installing.md"))
+            Reader({"n1": terminal}).follow(Page(ROOT / "docs/installing.md"))
 
     def test_it_is_installed_runs_is_upgraded_and_is_removed(self):
         shutil.copy(PACKAGE, self.debian / "tmp/muster.deb")

@@ -79,7 +79,7 @@ class DockerTests(unittest.TestCase):
 
     def test_every_command_and_flag_is_the_programs(self):
         settings = subprocess.run([MUSTER, "config", "show", "--origin", "-o", "json"], capture_output=True, text=True,
-                                  timeout=PATIENCE).stdout + (ROOT / "docs/reference.md").read_text()
+                                  timeout=PATIENCE).stdout + (ROOT / "docs/reference/commands.md").read_text()
         commands = [service["command"] for service in self.compose["services"].values()
                     if "build" in service and service["build"].get("target") != "service"]
         commands += [json.loads(" ".join(words)) for words in self.words("CMD")]

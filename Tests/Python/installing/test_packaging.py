@@ -132,7 +132,7 @@ class InstallTests(unittest.TestCase):
                 *(f"usr/lib/systemd/system/{unit}" for unit in UNITS)})
             for page in ("man1/muster.1", "man1/muster-manager.1", "man1/muster-agent.1", "man5/muster.yaml.5"):
                 self.assertIn(f"usr/share/man/{page}", pages)
-            commands = re.findall(r"(?m)^### `muster (.*)`$", (ROOT / "docs/reference.md").read_text())
+            commands = re.findall(r"(?m)^### `muster (.*)`$", (ROOT / "docs/reference/commands.md").read_text())
             self.assertGreater(len(commands), 40)
             for command in commands:
                 self.assertIn(f"usr/share/man/man1/muster-{command.replace(' ', '-')}.1", pages)

@@ -269,7 +269,7 @@ class World:
 
 
 class Audit:
-    """The content of the log, read according to docs/guides/journal.md and the rules of the journal."""
+    """The content of the log, read according to docs/reference/journal.md and the rules of the journal."""
 
     FORM = re.compile(rb'\{"cluster":"([^"\\]+)","seq":"([1-9][0-9]*)","previous":"([0-9a-f]{64})","decision":')
 
@@ -458,8 +458,8 @@ class ManagerTests(JournalCase):
                   f"{audit.void} void records, {len(audit.commands)} commands")
 
     def export_by_the_guide(self, world):
-        """Exports the journal with kcat and runs the script, both as described in docs/guides/journal.md."""
-        guide = (pathlib.Path(__file__).parents[3] / "docs/guides/journal.md").read_text()
+        """Exports the journal with kcat and runs the script, both as described in docs/reference/journal.md."""
+        guide = (pathlib.Path(__file__).parents[3] / "docs/reference/journal.md").read_text()
         script = re.search(r"```python\n(.*?)```", guide, re.S)[1]
         (line,) = re.findall(r"^kcat .*$", guide, re.M)
         command = line.replace("localhost:9092", world.log.servers).replace("muster.journal", f"{world.log.prefix}.journal")

@@ -246,8 +246,8 @@ class RulesTests(unittest.TestCase):
 class PagesTests(unittest.TestCase):
     """Pages that list the tests of each rule must name existing tests."""
 
-    table, rules = "docs/VERIFICATION.md", "docs/guides/membership-rules.md"
-    origins = "docs/guides/coming-from-an-in-process-manager.md"
+    table, rules = "docs/internals/VERIFICATION.md", "docs/reference/membership-rules.md"
+    origins = "docs/internals/coming-from-an-in-process-manager.md"
 
     def rows(self, page):
         """The cells of the page's tables, without titles and separators."""
@@ -283,7 +283,7 @@ class PagesTests(unittest.TestCase):
     def test_every_invariant_of_the_specification_is_a_promise_that_simulations_check(self):
         world = ROOT / "Sources/Simulation/MusterSimulation"
         cases = re.findall(r'case (\w+) = "(\w+)"', (world / "Checks/Promise.swift").read_text())
-        specified = {name for path in (ROOT / "docs/spec/worlds").iterdir() if "INVARIANTS" in path.read_text()
+        specified = {name for path in (ROOT / "docs/internals/spec/worlds").iterdir() if "INVARIANTS" in path.read_text()
                      for name in re.findall(r"(?m)^    +(\w+)", path.read_text().split("INVARIANTS", 1)[1])}
         self.assertGreater(len(specified), 15)
         self.assertEqual(specified - {raw for _, raw in cases}, set())

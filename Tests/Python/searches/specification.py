@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Checks docs/spec/Journal.tla with TLC: all invariants must hold in every world, and every mistake must be found.
+"""Checks docs/internals/spec/Journal.tla with TLC: all invariants must hold in every world, and every mistake must be found.
 
   scripts/python -m searches.specification TLC [--long] [--only NAME] [--workers N]
 
-TLC is the program `tlc`, which runs the model checker. Each file in docs/spec/worlds is checked completely, or by random
-walks if it says so. Each file in docs/spec/mistakes names its world and the invariant that it must violate; only this
+TLC is the program `tlc`, which runs the model checker. Each file in docs/internals/spec/worlds is checked completely, or by random
+walks if it says so. Each file in docs/internals/spec/mistakes names its world and the invariant that it must violate; only this
 invariant is checked. The program prints a table of the explored states. It fails if a world violates an invariant or a
 mistake is not found.
 """
@@ -18,7 +18,7 @@ import subprocess
 import sys
 import tempfile
 
-SPEC = pathlib.Path(__file__).resolve().parents[3] / "docs/spec"
+SPEC = pathlib.Path(__file__).resolve().parents[3] / "docs/internals/spec"
 HEAP = "-Xmx3g"
 # For runs of a few seconds, in which an optimizing compiler does not help.
 QUICK = "-XX:TieredStopAtLevel=1"

@@ -78,7 +78,7 @@ def test_a_damaged_log_is_read_correctly_or_refused(muster, seed):
 
 @search("specification")
 @pytest.mark.unbuilt
-@pytest.mark.reads("docs/spec/*")
+@pytest.mark.reads("docs/internals/spec/*")
 @pytest.mark.skipif("TLA_HOME" not in os.environ, reason="it needs TLA_HOME, a folder with `tlc`")
 def test_the_specification_holds():
     succeed_in_python("searches.specification", f"{os.environ['TLA_HOME']}/tlc")

@@ -15,7 +15,7 @@ from fixtures.patience import PATIENCE, free_ports, wait_for
 from fixtures.scratch import scratch_folder
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-GUIDE = (ROOT / "docs/guides/https-reference.md").read_text()
+GUIDE = (ROOT / "docs/reference/https-reference.md").read_text()
 STRUCTURED, BATCH = "application/cloudevents+json", "application/cloudevents-batch+json"
 WAIT = ["--timeout", f"{PATIENCE}s"]
 

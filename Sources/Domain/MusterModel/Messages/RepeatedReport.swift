@@ -1,7 +1,7 @@
 /// An earlier report of the same agent, said again with the present numbers.
 ///
 /// It loses nothing: a reader that has the earlier report gets exactly what the agent has observed. One that
-/// has not hears nothing about these groups. docs/formats.md describes the text.
+/// has not hears nothing about these groups. docs/internals/formats.md describes the text.
 package struct RepeatedReport: Hashable, Sendable {
     /// The mark of the earlier report.
     package var mark: UInt64

@@ -4,7 +4,7 @@
 /// writes them, and `SchemaBuilder` describes them. The compiler specializes the list for each of
 /// them, so nothing is looked up at run time.
 ///
-/// The last argument of a field is its description in the schemas. docs/formats.md explains how to
+/// The last argument of a field is its description in the schemas. docs/internals/formats.md explains how to
 /// add a field, and what must never change.
 package protocol FieldVisitor {
     /// Only reading can fail.

@@ -198,9 +198,8 @@ struct GroupWords {
     }
 
     private var recoveryPage: String {
-        "docs/guides/"
-            + (group.text == "etcd"
-                ? "etcd-recovery.md" : "operations-reference.md#a-lost-majority")
+        group.text == "etcd"
+            ? "docs/engines/etcd-recovery.md" : "docs/reference/operations-reference.md#a-lost-majority"
     }
 
     /// Of several running voters, Muster names none: without a leader it cannot tell which has the newest data.

@@ -4,7 +4,7 @@ package import MusterModel
 package import MusterWire
 
 /// What does a manager do next? The loop takes inputs and returns effects. It uses no clock, disk
-/// or network, so the simulator runs the same code as `Manager`. `docs/spec` specifies the
+/// or network, so the simulator runs the same code as `Manager`. `docs/internals/spec` specifies the
 /// protocol.
 ///
 /// ```

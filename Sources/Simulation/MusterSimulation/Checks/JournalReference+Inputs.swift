@@ -6,7 +6,7 @@ internal import MusterTesting
 internal import MusterWire
 
 // Checks the handling of inputs: none is skipped, none takes effect late, no checkpoint passes one
-// that matters, and no snapshot changes the accepted chain. The names are those of docs/spec.
+// that matters, and no snapshot changes the accepted chain. The names are those of docs/internals/spec.
 
 extension JournalReference {
     // MARK: NoInputSkipped

@@ -1,5 +1,5 @@
 /// Conditions that must always hold in a simulated world. Those of the journal protocol have the
-/// names of its specification in docs/spec. The others are about membership.
+/// names of its specification in docs/internals/spec. The others are about membership.
 package enum Promise: String, CaseIterable, Sendable {
     case noInputTwice = "NoInputTwice"
     case noInputSkipped = "NoInputSkipped"

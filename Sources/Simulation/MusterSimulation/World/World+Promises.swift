@@ -8,7 +8,7 @@ internal import MusterState
 internal import MusterTesting
 internal import MusterWire
 
-// Promises of managers and agents that the journal does not show. The names are those of docs/spec.
+// Promises of managers and agents that the journal does not show. The names are those of docs/internals/spec.
 
 extension World {
     /// EveryCommandIsPublished, checked at every step: the manager that publishes for the cluster
