@@ -15,10 +15,18 @@ from guides import founders
 from guides.reader import Reader, Terminal
 from guides.transcript import Page
 
+# The page and the heading of each task that has no page with its name. Without a heading, the task is the whole page.
+TASKS = {
+    "existing-etcd": ("etcd", ""),
+    "etcd-recovery": ("etcd-reference", "Recover from a lost majority"),
+    "etcd-rejoin": ("etcd-reference", "Let an old member join again"),
+}
+
 
 def guide(name: str) -> Page:
-    of_engine = ROOT / f"docs/engines/{name}.md"
-    return Page(of_engine if of_engine.exists() else ROOT / f"docs/guides/{name}.md")
+    page, task = TASKS.get(name, (name, ""))
+    of_engine = ROOT / f"docs/engines/{page}.md"
+    return Page(of_engine if of_engine.exists() else ROOT / f"docs/guides/{page}.md", task)
 
 
 class Scene(contextlib.ExitStack):

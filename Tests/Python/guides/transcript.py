@@ -72,11 +72,18 @@ class Example:
 
 
 class Page:
-    def __init__(self, path: pathlib.Path) -> None:
+    def __init__(self, path: pathlib.Path, task: str = "") -> None:
+        """With `task`, only the section with that heading counts, as if it were a page of its own."""
         self.path, self.lines = path, path.read_text().splitlines()
+        start, end = 0, len(self.lines)
+        if task:
+            start = self.lines.index(f"## {task}")
+            end = next((place for place in range(start + 1, end) if self.lines[place].startswith("## ")), end)
+        part = [line[1:] if task and line.startswith("##") else line for line in self.lines[start:end]]
+        self.text = "\n".join(part) + "\n"
         self.examples: list[Example] = []
         section, block = "", None
-        numbered = enumerate(self.lines, 1)
+        numbered = enumerate(part, start + 1)
         for number, line in numbered:
             if line.startswith("```"):
                 block = line[3:] if block is None else None
@@ -93,8 +100,9 @@ class Page:
 
     def block(self, language: str) -> str:
         """The text of the first block of this type, such as a file that the reader is to save."""
-        start = self.lines.index(f"```{language}") + 1
-        return "\n".join(self.lines[start:self.lines.index("```", start)]) + "\n"
+        lines = self.text.splitlines()
+        start = lines.index(f"```{language}") + 1
+        return "\n".join(lines[start:lines.index("```", start)]) + "\n"
 
     def steps(self, *numbers: int) -> list[Example]:
         """The examples under these numbered headings."""

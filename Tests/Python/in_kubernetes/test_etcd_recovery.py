@@ -1,4 +1,4 @@
-"""Follows docs/engines/kubernetes-recovery.md after the loss of most volumes, and of all."""
+"""Follows docs/engines/kubernetes-reference.md after the loss of most volumes, and of all."""
 import pytest
 from guides.scenes import guide
 
@@ -9,7 +9,7 @@ pytestmark = pytest.mark.step("kubernetes-recovery", "kubernetes")
 
 class RecoveryTests(EtcdCase):
     def follow(self, heading):
-        self.person.follow(guide("kubernetes-recovery"), heading)
+        self.person.follow(guide("kubernetes-reference"), heading)
 
     def lose_volumes(self, *numbers):
         pods = " ".join(f"kv-etcd-{number}" for number in numbers)

@@ -145,7 +145,7 @@ class TranscriptTests(unittest.TestCase):
     def test_a_tested_guide_has_needs_a_duration_steps_and_a_way_back(self):
         for name in SCENES:
             with self.subTest(name):
-                steps = re.search(r"(?s)This takes about .*?You need.*?\n## 1\. (.*)\n## Undo it\n", guide(name).path.read_text())
+                steps = re.search(r"(?s)This takes about .*?You need.*?\n## 1\. (.*)\n## Undo it\n", guide(name).text)
                 self.assertTrue(steps and guide(name).steps(1))
                 self.assertNotRegex(steps[1], "```(sh|bash)", "only blocks of the type console are run")
 

@@ -247,7 +247,6 @@ class PagesTests(unittest.TestCase):
     """Pages that list the tests of each rule must name existing tests."""
 
     table, rules = "docs/internals/VERIFICATION.md", "docs/reference/membership-rules.md"
-    origins = "docs/internals/coming-from-an-in-process-manager.md"
 
     def rows(self, page):
         """The cells of the page's tables, without titles and separators."""
@@ -263,10 +262,9 @@ class PagesTests(unittest.TestCase):
                 yield "Tests/" + name + ("" if name.endswith(".py") else ".swift")
 
     def test_every_test_that_a_page_names_exists(self):
-        for page in (self.table, self.origins):
-            places = [place for row in self.rows(page) for cell in row for place in self.named(cell)]
-            self.assertGreater(len(places), 10)
-            self.assertEqual([place for place in places if not (ROOT / place).is_file()], [], page)
+        places = [place for row in self.rows(self.table) for cell in row for place in self.named(cell)]
+        self.assertGreater(len(places), 10)
+        self.assertEqual([place for place in places if not (ROOT / place).is_file()], [])
 
     def test_every_rule_has_a_row_and_every_row_a_rule_and_a_test(self):
         written = re.findall(r"(?m)^\*\*(\d+\.\d+) ", (ROOT / self.rules).read_text())

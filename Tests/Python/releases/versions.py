@@ -63,7 +63,7 @@ SYSTEMS = [
         fetched(fetching.etcd, "3.5.30", "Debian sid", *ETCD),
     ], """\
 The agent also knows the functions of 3.6, which is not tried. Beside a later release, `muster status` says that the
-agent does not know it. A release that writes no `.snap` files cannot work: the agent [proves votes](engines/etcd-repairs.md#a-listed-voter-has-no-vote) with them.
+agent does not know it. A release that writes no `.snap` files cannot work: the agent [proves votes](engines/etcd-reference.md#a-listed-voter-has-no-vote) with them.
 
 Use 3.5.31, 3.6.12 or later if you can. In earlier releases, `member update` turns a learner into a voter in the member
 list, but not in Raft. Muster never does that. Since 3.5.30 and 3.6.11, a group of four or more can get a new member

@@ -199,7 +199,8 @@ struct GroupWords {
 
     private var recoveryPage: String {
         group.text == "etcd"
-            ? "docs/engines/etcd-recovery.md" : "docs/reference/operations-reference.md#a-lost-majority"
+            ? "docs/engines/etcd-reference.md#recover-from-a-lost-majority"
+            : "docs/reference/operations-reference.md#a-lost-majority"
     }
 
     /// Of several running voters, Muster names none: without a leader it cannot tell which has the newest data.
