@@ -1,7 +1,7 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-// MARK: Sources, by folder. docs/internals/ARCHITECTURE.md describes each module.
+// MARK: Sources, by folder. docs/internals/architecture.md describes each module.
 
 /// Values, their formats and the interface of a log, without the membership rules.
 let messages = ["MusterRuntime", "MusterModel", "MusterWire", "MusterLog"]
