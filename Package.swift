@@ -17,8 +17,7 @@ let domain = [
     module("Domain/MusterModel"),
     module("Domain/MusterWire", ["MusterRuntime", "MusterModel", "CSimdJSON"]),
     module(
-        "Domain/MusterJournal",
-        ["MusterModel", "MusterState", "MusterCore", "MusterWire", "MusterLog", "CZstd"]),
+        "Domain/MusterJournal", messages, ["MusterState", "MusterCore", "CZstd"]),
 ]
 
 /// What every component of the rules looks at, and answers with.
@@ -160,6 +159,7 @@ let benchmarks: [Target] = [
 ]
 
 let testSupport = [
+    .target(name: "CTestWidth", path: "Tests/Support/CTestWidth"),
     module("Support/MusterTools", under: "Tests", ["MusterRuntime"]),
     module("Support/MusterReleases", under: "Tests", ["MusterTools"]),
     module(
@@ -251,7 +251,8 @@ func program(
 /// Every suite may use `rules`, `MusterTesting` and `MusterTools`.
 func tests(_ name: String, _ uses: [String]..., exclude: [String] = []) -> Target {
     .testTarget(
-        name: name, dependencies: named([rules, ["MusterTesting", "MusterTools"]] + uses),
+        name: name,
+        dependencies: named([rules, ["MusterTesting", "MusterTools", "CTestWidth"]] + uses),
         exclude: exclude, swiftSettings: settings(name), linkerSettings: linking())
 }
 

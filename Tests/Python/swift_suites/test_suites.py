@@ -21,9 +21,6 @@ TARGETS = sorted(path.name for path in (ROOT / "Tests").glob("*Tests") if path.i
 def run(swift_tests):
     def run(pattern: str, skip: str | None = None, **variables: str) -> None:
         options = ["--skip", skip] if skip else []
-        if "CommandTests" in pattern or "MusterLogTests" in pattern and "MUSTER_TEST_KAFKA" in os.environ:
-            # These tests start many programs, or each creates eight topics.
-            options += ["--experimental-maximum-parallelization-width", "4"]
         if only := os.environ.get("MUSTER_TEST_ONLY"):
             names = (re.sub(r"[][\\.^$*+?(){}|]", r"\\\g<0>", name) for name in only.split("/", 1))
             pattern = f"^(?=.*(?:{pattern})).*" + "/`?".join(names)
