@@ -266,7 +266,7 @@ package final class EtcdExecutor: Executor {
         var view = EtcdView(
             of: options.group, own: own, members: members, bindings: found.byID,
             problems: problems)
-        try await bindOwn(&view)
+        try await bindOwnMemberToDisk(&view)
         await checkPeer(&view)
         await sayPlace(&view, known: found.places[own.member], by: source)
         // Usually the leader reports these members, but they may be the reason why there is none.
@@ -309,7 +309,7 @@ package final class EtcdExecutor: Executor {
     }
 
     /// Binds the member on this node to the store, unless etcd contains another binding.
-    private func bindOwn(_ view: inout EtcdView) async throws(EtcdClient.Problem) {
+    private func bindOwnMemberToDisk(_ view: inout EtcdView) async throws(EtcdClient.Problem) {
         guard let me = view.me else { return }
         let identity = folder.mark.identity
         if let bound = view.bindings[me.id] {

@@ -31,7 +31,7 @@ extension RabbitExecutor {
         } catch .absent {
             isRunning = false
         } catch .starting {
-            // It says nothing yet, and already uses its data.
+            // A starting broker answers no question, but counts as running because it uses its data.
         } catch {
             return .failed(.failed, "\(error)")
         }
