@@ -30,7 +30,7 @@ struct OutputFormTests {
         ["status"], ["clusters"], ["nodes"], ["nodes", "--status", "up"],
         ["nodes", "--membership", "removed"], ["node", "n1"], ["node", "n3"], ["groups"],
         ["removals"], ["commands"], ["why", "n3"], ["why", "n1", "--all"], ["at", "4"],
-        ["at", "now"], ["replay"], ["verify"], ["diff", "1", "5"], ["diff", "5", "5"],
+        ["at", "now"], ["members"], ["replay"], ["verify"], ["diff", "1", "5"], ["diff", "5", "5"],
         ["backtest", "--policy", "policy.yaml"],
         ["quarantine", "list"], ["quarantine", "show", "events/0/4"],
         ["wait", "--for", "node/n1=up", "--for", "group/g1=leader"],
@@ -84,6 +84,8 @@ struct OutputFormTests {
             #expect(missing.isEmpty, "\(words): \(missing) not in\n\(page.out)")
         }
         try await checkLines(words, json, command, printed)
+        let csv = await printed("csv").out.components(separatedBy: "\r\n")
+        #expect(csv.count == (await printed("jsonl").lines.count) + 2, "\(words): \(csv)")
         let yaml = await printed("yaml")
         for name in json.keys { #expect(yaml.out.contains("\(name):"), "\(words): \(name)") }
         let help = await printed("help")

@@ -38,7 +38,8 @@ struct PastTests {
             #expect(starts.lines.allSatisfy { $0.contains(#""event":"nodeStarted""#) })
             let table = try await scene.muster("log", "-e", "requestRejected").out
             #expect(
-                table.contains("REQUESTED BY") && table.contains(/requestRejected +ann +\w/),
+                table.contains("REQUESTED BY")
+                    && table.contains(/requestRejected +ann \(claimed by/),
                 "\(table)"
             )
             #expect(try await scene.muster("log", "--until", "1h").out.isEmpty)

@@ -463,6 +463,20 @@ struct VerifyTests {
 
     // MARK: Invalid input
 
+    @Test func `a file of heads is read as editors and spreadsheets save it`() async throws {
+        try await withJournal { scene, _ in
+            let head = try await head(scene)
+            let later = head.replacing("=7:", with: "=8:")
+            for (line, status) in [(head, 0), (later, 9)] {
+                for text in ["\(line)  \t\n", "# March\r\n \r\n  \(line)\r\n", "\"\(line)\"\n"] {
+                    try scene.write(text, to: "heads.txt")
+                    let run = try await scene.muster("verify", "--expect-from", "heads.txt")
+                    #expect(run.status == status, "\(text): \(run.err)")
+                }
+            }
+        }
+    }
+
     @Test func `a file without heads does not pass silently`() async throws {
         try await withJournal { scene, _ in
             try scene.write("", to: "heads.txt")

@@ -120,7 +120,7 @@ struct PagesTests {
         ("fleet no", "nodes"), ("fleet quarantine ''", "list show"),
         ("fleet nodes --st", "--state"), ("fleet nodes --state ''", "up down"),
         ("fleet nodes --state = d", "down"),
-        ("fleet -o ''", "table wide json jsonl yaml name help"),
+        ("fleet -o ''", "table wide json jsonl yaml csv name help"),
         ("fleet -o json nodes --lim", "--limit"), ("fleet completion ''", "bash zsh fish"),
         ("fleet completion bash ''", ""), ("fleet echo --tag nodes ''", "n1 n-22"),
         ("fleet echo n1 -- --st", ""), ("fleet echo n", "n1 n-22"),

@@ -38,6 +38,8 @@ package struct AuditFinding: Hashable, Sendable {
         case inputSkipped
         /// Inputs are younger than their decisions, as in the copy of a mirror.
         case inputsCopied
+        /// A manager has recorded that the journal had lost its newest records.
+        case recordsLost
     }
 
     package var kind: Kind
@@ -57,7 +59,7 @@ package struct AuditFinding: Hashable, Sendable {
     /// Whether the history can be relied on nevertheless: later versions have better rules.
     package var isHarmless: Bool {
         switch kind {
-        case .repeated, .unread, .openEnd, .inputsCopied: true
+        case .repeated, .unread, .openEnd, .inputsCopied, .recordsLost: true
         case .decidedOtherwise: manager.map { Release.isAfter($0.version) } ?? false
         default: false
         }

@@ -54,7 +54,9 @@ package struct DecisionCheck {
             if position.offset < state.next[position.partition] ?? .zero {
                 find("its input at \(position) was passed before: it takes effect twice, or late")
             }
-        case .timer, .manager(.skipped), .manager(.inputsLost), .manager(.restored): break
+        case .timer, .manager(.skipped), .manager(.inputsLost), .manager(.restored),
+            .manager(.recordsLost):
+            break
         }
     }
 

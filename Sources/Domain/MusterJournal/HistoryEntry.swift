@@ -11,6 +11,8 @@ package struct HistoryEntry: Sendable {
     package let hash: Hash
     package var decision: Decision
     package let position: Position
+    /// The nodes that it takes out of groups; empty if it was read without the state before it.
+    package var left: [NodeID] = []
 
     package var commands: [CommandID] { decision.commands(at: sequence, hash: hash).map(\.id) }
 }

@@ -134,7 +134,7 @@ struct InputCheck {
         case .manager(.inputsLost(let place, let from, let next, _)) where next < from:
             renumbered[state.id, default: SortedMap()][place] = state.head.sequence.next
         case .manager(.restored): noteRestore(of: state)
-        case .timer, .manager(.skipped), .manager(.inputsLost): break
+        case .timer, .manager(.skipped), .manager(.inputsLost), .manager(.recordsLost): break
         }
         defer { managers[state.id] = decision.manager }
         // Taken out of the dictionary, so that there is only one reference and the queue is changed

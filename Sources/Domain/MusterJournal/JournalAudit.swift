@@ -151,6 +151,11 @@ package struct JournalAudit {
         let cluster = reader.clusters[accepted.index].state.id
         trails[cluster, default: ChainTrail()].accept(accepted.hash, at: position.offset)
         for problem in problems { find(problem) }
+        if case .manager(.recordsLost) = accepted.decision.cause,
+            let gap = JournalGap(recordedBy: accepted.decision, after: accepted.decision.at)
+        {
+            find(AuditFinding(.recordsLost, position, cluster, accepted.sequence, gap.sentence))
+        }
         guard let wanted = expectations[cluster]?.removeValue(forKey: accepted.sequence),
             wanted != accepted.hash
         else { return }

@@ -16,6 +16,8 @@ package struct Projection {
     package var recordCount: UInt64 = 0
     /// How many clusters began with a snapshot.
     package var snapshotCount = 0
+    /// The records that checkpoints and snapshots name, but that the journal lacks at their offsets.
+    package var misplacedRecords: [RecordTrace] = []
 
     package init() {}
 
@@ -60,7 +62,8 @@ package struct Projection {
                 let state = reader.clusters[accepted.index].state
                 let entry = HistoryEntry(
                     cluster: state.id, sequence: accepted.sequence, hash: accepted.hash,
-                    decision: accepted.decision, position: Position(batch.partition, view.offset))
+                    decision: accepted.decision, position: Position(batch.partition, view.offset),
+                    left: accepted.left)
                 try onAccepted(entry, state)
             }
             reader.finish(batch)

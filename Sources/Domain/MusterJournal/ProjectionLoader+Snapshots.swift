@@ -39,6 +39,9 @@ extension ProjectionLoader {
             let hashes = try await hashes(at: (marks + heads).map(\.offset), of: place, range, log)
             journals[partition] = KnownJournal(end: range.upperBound, hashes: hashes)
         }
+        projection.misplacedRecords = found.traces(projection.reader).filter {
+            journals[$0.partition]?.has($0.mark) == false
+        }
         for checkpoint in found.checkpoints.values {
             let own = snapshots[checkpoint.partition] ?? []
             guard isTrue(checkpoint, own, journals) else { continue }
@@ -91,6 +94,25 @@ extension ProjectionLoader {
         /// There may be many, in no order: sorted once they are all known.
         var snapshots: [ClusterID: Snapshot] = [:]
         var checkpoints = SortedMap<Int32, Checkpoint>()
+        /// When each checkpoint was written.
+        var checkpointTimes = SortedMap<Int32, Timestamp>()
+
+        /// The records of the journal that the checkpoints and snapshots name.
+        func traces(_ reader: JournalReader) -> [RecordTrace] {
+            var traces: [RecordTrace] = []
+            for (partition, checkpoint) in checkpoints {
+                let time = checkpointTimes[partition] ?? .zero
+                for (place, mark) in checkpoint.marks where place.topic == .journal {
+                    traces.append(RecordTrace(partition: place.partition, mark: mark, at: time))
+                }
+            }
+            for (cluster, snapshot) in snapshots {
+                guard let head = snapshot.head, let partition = reader.partition(of: cluster)
+                else { continue }
+                traces.append(RecordTrace(partition: partition, mark: head, at: snapshot.state.at))
+            }
+            return traces
+        }
     }
 
     private func read(
@@ -140,6 +162,7 @@ extension ProjectionLoader {
         if record.key?.starts(with: checkpointPrefix) == true {
             guard let checkpoint = checkpoint(in: record, json) else { return false }
             found.checkpoints[checkpoint.partition] = checkpoint
+            found.checkpointTimes[checkpoint.partition] = record.appended
             return true
         }
         // The same applies to a snapshot: its cluster is folded from the journal.

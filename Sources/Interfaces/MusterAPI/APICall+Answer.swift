@@ -17,16 +17,30 @@ extension APICall {
             }
             let (code, results) = try await log.results(of: input, by: program)
             var value = ResultValue.array(results)
-            if let layout = program.command(at: [input.command])?.layout, let only = results.first {
+            let command = program.command(at: [input.command])
+            if let layout = command?.layout, let only = results.first {
                 value = layout.rows.map { part(of: only, $0, &next) } ?? only
             }
             // A dry run that predicts a rejection was still successful.
             let status = isDry && !results.isEmpty ? 200 : code.status
-            let response = HTTPResponse.json(value, status: status)
+            let download = wantsCSV ? command.flatMap { csv(value, of: $0, status: status) } : nil
+            let response = download ?? HTTPResponse.json(value, status: status)
             return next.map { response.with("Link", link(to: $0)) } ?? response
         } catch {
             return .problem(CommandError.of(error))
         }
+    }
+
+    /// Nil for a command without a result.
+    private func csv(_ value: ResultValue, of command: Command, status: Int) -> HTTPResponse? {
+        guard let csv = command.csv else { return nil }
+        // A command without a layout has an array of items.
+        let rows =
+            command.layout.map { layout in layout.rows.map { value[$0]?.elements ?? [] } ?? [value]
+            }
+            ?? value.elements
+        return HTTPResponse(status, "text/csv", csv.header + csv.lines(rows))
+            .with("Content-Disposition", "attachment; filename=\"\(command.name).csv\"")
     }
 
     /// Returns the result with only the rows of the requested page.

@@ -16,6 +16,11 @@ package struct APICall: Hashable, Sendable {
     /// The query parameters of the client.
     let query: [HTTPRequest.Field]
     private(set) var page = Page()
+    /// Whether the client has asked for CSV instead of JSON.
+    private(set) var wantsCSV = false
+
+    /// The parameter that chooses the format of the answer, and its values.
+    static let output = (name: "output", values: ["json", "csv"])
 
     /// The cluster in the query; nil if the query names none.
     var cluster: ClusterID? {
@@ -51,6 +56,13 @@ package struct APICall: Hashable, Sendable {
         var options: [CommandInput.Option] = []
         for field in fields {
             if command.hasPages, try page.take(field) { continue }
+            if field.name == Self.output.name {
+                guard Self.output.values.contains(field.value) else {
+                    throw .usage("output is json or csv, not \"\(field.value)\"")
+                }
+                wantsCSV = field.value == "csv"
+                continue
+            }
             guard let option = command.parameters.first(where: { $0.name == field.name }) else {
                 let names = command.parameters.map { EscapedText($0.name) }
                 throw .usage(

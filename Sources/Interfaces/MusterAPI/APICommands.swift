@@ -19,15 +19,15 @@ package struct APICommands: Sendable {
 
     private static let names = [
         "status", "clusters", "nodes", "node", "groups", "placement", "changes", "removals",
-        "proposals",
-        "commands", "policy", "log", "why", "at", "diff", "managers",
+        "proposals", "commands", "policy", "members", "log", "why", "at", "diff", "managers",
     ]
 
     /// Options that are not available over HTTP. They need a terminal or files of the server, or
-    /// would read a whole history at once.
-    fileprivate static let excluded: Set<String> = [
-        "watch", "follow", "file", "as", "lines", "since",
-    ]
+    /// would answer with all events of a history at once.
+    fileprivate static func excludes(_ option: String, of command: String) -> Bool {
+        ["watch", "follow", "file", "as"].contains(option)
+            || command == "log" && ["lines", "since"].contains(option)
+    }
 
     /// Returns options for parameters of a query that the client omitted.
     static func defaults(of query: Command, _ fields: [HTTPRequest.Field]) -> [CommandInput.Option]
@@ -43,7 +43,7 @@ package struct APICommands: Sendable {
 
 extension Command {
     /// The options that clients may use.
-    var parameters: [CommandOption] { options.filter { !APICommands.excluded.contains($0.name) } }
+    var parameters: [CommandOption] { options.filter { !APICommands.excludes($0.name, of: name) } }
 
     /// Whether the rows of the result can be read in pages.
     var hasPages: Bool { layout?.rows != nil && !parameters.contains { $0.name == "limit" } }

@@ -48,6 +48,12 @@ struct OpenAPIDocument {
                     ["type": "integer", "minimum": .number(0)])
             }
         }
+        if !isDry {
+            parameters.append(
+                Self.parameter(
+                    APICall.output.name, "the format of the answer",
+                    ["type": "string", "enum": .texts(APICall.output.values)]))
+        }
         let get = operation(
             command, isDry ? "try-" : "", parameters, statuses: [200, 400, 404, 409, 503],
             isRequest: isDry)
@@ -93,6 +99,9 @@ struct OpenAPIDocument {
             // A rejected request has a result, too.
             if status < 300 || (isRequest && [404, 409].contains(status)) {
                 content.append(.init(name: "application/json", value: ["schema": result]))
+            }
+            if status < 300, !isRequest {
+                content.append(.init(name: "text/csv", value: ["schema": ["type": "string"]]))
             }
             if status >= 300 {
                 content.append(.init(name: "application/problem+json", value: ["schema": problem]))

@@ -48,7 +48,8 @@ package enum Table {
             .init(
                 "Examine the history",
                 [
-                    LogCommand.command, WhyCommand.command, AtCommand.command, DiffCommand.command,
+                    MembersCommand.command, LogCommand.command, WhyCommand.command,
+                    AtCommand.command, DiffCommand.command,
                     ReplayCommand.command, VerifyCommand.command, BacktestCommand.command,
                 ]),
             .init("Publish events", [PublishCommands.command, SchemasCommand.command]),
@@ -62,9 +63,9 @@ package enum Table {
                 ]),
         ],
         mostUsed: [
-            "status", "nodes", "groups", "why", "log", "configure", "add", "remove", "replace",
+            "status", "nodes", "groups", "members", "why", "log", "configure", "add", "remove",
             "hold",
-        ], glossary: Glossary.terms())
+        ], foreignCommands: ForeignCommands.all, glossary: Glossary.terms())
 
     /// The commands that the HTTP API offers.
     package static let api: APICommands = .init(

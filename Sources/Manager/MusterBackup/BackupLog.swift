@@ -9,6 +9,8 @@ package final class BackupLog: EventLog {
 
     package var url: String { file.path }
     package var library: String { "backup" }
+    /// When the backup was made, or last continued.
+    package var taken: Timestamp { content.head.taken }
 
     init(_ file: BackupFile, _ content: BackupFile.Content) {
         self.file = file

@@ -143,7 +143,7 @@ package struct StoryStage: Sendable {
         case .table, .wide:
             // The demonstration continues if nobody reads its output.
             try? call.output.print(text)
-        case .json, .jsonl, .yaml, .name: call.output.note(text)
+        case .json, .jsonl, .yaml, .csv, .name: call.output.note(text)
         }
     }
 

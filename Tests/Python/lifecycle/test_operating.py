@@ -1,4 +1,5 @@
 """What operators see of a cluster whose members follow from events, and what they can do about it."""
+import csv
 import json
 import re
 import shlex
@@ -50,7 +51,7 @@ def test_no_answer_speaks_of_raft():
         orders.wait("orders", "node/n3=down")
         answers = [orders.run("status", check=False).stdout]
         for line in ("removals", "why n3", "hold n2", "release n2", "add n4 --dry-run", "remove n3 --dry-run", "cancel n3", "remove n3",
-                     "add n4 --no-wait", "nodes", "node n1", "why n3 --all", "why n4 --all", "at 5", "log", "replay", "verify"):
+                     "add n4 --no-wait", "nodes", "node n1", "why n3 --all", "why n4 --all", "at 5", "members", "log", "replay", "verify"):
             answers.append(orders.run(*line.split()).stdout)
         assert all(answers)
         assert [line for line in "".join(answers).splitlines() if WORDS_OF_RAFT.search(line)] == []
@@ -157,6 +158,13 @@ def test_the_console_and_the_metrics_show_the_list():
             browser.open(f"http://{address}/#/orders{page}")
             browser.shows(text)
             assert not WORDS_OF_RAFT.search(browser.text())
+        browser.open(f"http://{address}/#/orders/history")
+        browser.shows("all periods of membership")
+        for link in browser.run("[...document.querySelectorAll('a[download]')].map(link => link.href)"):
+            with urllib.request.urlopen(link, timeout=PATIENCE) as report:
+                assert report.headers["Content-Disposition"] == 'attachment; filename="members.csv"'
+                rows = csv.DictReader(report.read().decode().splitlines())
+                assert [(row["node"], row["cause"]) for row in rows] == [("n1", "founder"), ("n2", "policy")]
         with urllib.request.urlopen(f"http://{address}/metrics", timeout=PATIENCE) as metrics:
             assert 'muster_cluster_removals{cluster="orders"} 1' in metrics.read().decode()
 

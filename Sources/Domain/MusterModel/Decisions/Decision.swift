@@ -38,6 +38,9 @@ package struct Decision: Hashable, Sendable {
         case inputsLost(TopicPartition, from: Offset, next: Offset, reason: String)
         /// The journal was restored from a backup of that time. Its input topics are new.
         case restored(taken: Timestamp, reason: String)
+        /// The journal partition has lost its newest records. Decisions between the previous one and
+        /// `noticed` may be missing.
+        case recordsLost(noticed: Timestamp)
     }
 
     package init(

@@ -91,7 +91,7 @@ extension Decision.ManagerCause: WireUnion {
     package static let cases = JSONWords<Self>(cases: [
         .unreadable(.zero, appended: .zero), .skipped(.zero, .zero, reason: ""),
         .inputsLost(.zero, from: .zero, next: .zero, reason: ""),
-        .restored(taken: .zero, reason: ""),
+        .restored(taken: .zero, reason: ""), .recordsLost(noticed: .zero),
     ])
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -124,6 +124,13 @@ extension Decision.ManagerCause: WireUnion {
             try field("taken", &taken, "The time of the backup.")
             try field("reason", &reason, default: "", "The reason in the operator's words.")
             field.set(&self, to: .restored(taken: taken, reason: reason))
+        case .recordsLost(var noticed):
+            field.kind(
+                "recordsLost",
+                "The journal partition has lost its newest records. Decisions may be missing before this one."
+            )
+            try field("noticed", &noticed, "When a manager noticed the loss.")
+            field.set(&self, to: .recordsLost(noticed: noticed))
         }
     }
 }

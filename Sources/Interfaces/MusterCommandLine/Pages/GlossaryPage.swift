@@ -27,7 +27,9 @@ struct GlossaryPage {
     func suggestion(for words: [String]) -> CommandError? {
         let wanted = words.joined(separator: " ")
         // The parser knows better what is wrong with the name of a command.
-        let isCommand = program.leaves.contains { $0.path.first == words.first }
+        let isCommand =
+            program.leaves.contains { $0.path.first == words.first }
+            || words.first.flatMap { program.foreignCommands[$0] } != nil
         if isCommand || program.glossary.isEmpty { return nil }
         if let leaf = program.leaves.first(where: { $0.path.last == wanted }) {
             let command = ([program.name] + leaf.path).joined(separator: " ")

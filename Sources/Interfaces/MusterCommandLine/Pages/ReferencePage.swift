@@ -2,11 +2,22 @@
 struct ReferencePage {
     private let program: Program
     private let types: SharedTypes
+    /// The options that several commands have with the same meaning, by name. They are described once.
+    private let shared: [String: CommandOption]
+
+    private static let sharingMin = 4
 
     init(program: Program) {
         self.program = program
-        types = SharedTypes(
-            of: program.sections.flatMap(\.commands).flatMap { $0.leaves() }.compactMap(\.1.shape))
+        let commands = program.leaves.map(\.command)
+        types = SharedTypes(of: commands.compactMap(\.shape))
+        let byName = Dictionary(grouping: commands.flatMap(\.options), by: \.name)
+        shared = byName.compactMapValues { options in
+            let notes = options.map(program.note)
+            let uses = notes.map { note in notes.count { $0 == note } }
+            guard let most = uses.max(), most >= Self.sharingMin else { return nil }
+            return uses.firstIndex(of: most).map { options[$0] }
+        }
     }
 
     func markdown() -> String {
@@ -27,6 +38,7 @@ struct ReferencePage {
         for (name, shape) in types.all {
             page += "### \(name)\n\n```\n" + shape.helpText(without: types.names) + "```\n\n"
         }
+        page += "## Shared options\n\n" + options(shared.values.sorted { $0.name < $1.name })
         page += "## Options of all commands\n\n" + options(program.options)
         page += "## Settings\n\n| key | variable | default | |\n|---|---|---|---|\n"
         for setting in program.settings {
@@ -34,7 +46,8 @@ struct ReferencePage {
             let value = setting.defaultValue.map { "`\($0)`" } ?? ""
             page += "| `\(setting.name)` | `\(variable)` | \(value) | \(cell(setting.summary)) |\n"
         }
-        return page + "\n## Exit codes\n\n" + table("code", ExitCode.allCases.map(\.item))
+        page += "\n## Exit codes\n\nEvery command can end with 0, 1, 4 and 64.\n\n"
+        return page + table("code", ExitCode.allCases.map(\.item))
     }
 
     private func entry(_ command: Command, at path: [String]) -> String {
@@ -46,7 +59,12 @@ struct ReferencePage {
             let items = command.arguments.map { ("`\($0.usage)`", $0.summary) }
             page += table("argument", items) + "\n"
         }
-        page += command.options.isEmpty ? "" : options(command.options)
+        let own = command.options.filter { !isShared($0) }
+        page += own.isEmpty ? "" : options(own)
+        if own.count < command.options.count {
+            let names = command.options.filter(isShared).map { "`--\($0.name)`" }
+            page += "[Shared options](#shared-options): " + names.joined(separator: ", ") + ".\n\n"
+        }
         if !command.examples.isEmpty {
             page += "```sh\n"
             for example in command.examples {
@@ -58,10 +76,14 @@ struct ReferencePage {
             page += "Result:\n\n```\n" + shape.helpText(without: types.names) + "```\n\n"
         }
         if !command.exitCodes.isEmpty {
-            let codes = command.exitCodes.map { "\($0.rawValue) (\($0.summary))" }
-            page += "Exit codes besides 0, 1 and 64: " + codes.joined(separator: "; ") + ".\n\n"
+            let codes = command.exitCodes.map { "\($0.rawValue)" }.joined(separator: ", ")
+            page += "Further [exit codes](#exit-codes): \(codes).\n\n"
         }
         return page
+    }
+
+    private func isShared(_ option: CommandOption) -> Bool {
+        shared[option.name].map(program.note) == program.note(option)
     }
 
     private func options(_ options: [CommandOption]) -> String {

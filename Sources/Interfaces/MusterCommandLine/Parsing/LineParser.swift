@@ -60,7 +60,11 @@ package struct LineParser {
     }
 
     private func unknownCommand(_ word: String, among candidates: [Command]) -> CommandError {
-        let near = NearestWord.find(word, among: candidates.map(\.name)).map { line.path + [$0] }
+        let foreign = group == nil ? program.foreignCommands : [:]
+        let meant =
+            words.first.flatMap { foreign["\(word) \($0)"] } ?? foreign[word]
+            ?? NearestWord.find(word, among: candidates.map(\.name))
+        let near = meant.map { line.path + [$0] }
         let path = near ?? program.leaves.first { $0.path.count > 1 && $0.path.last == word }?.path
         let hint = path.map { "; did you mean \"\(program.line($0))\"?" as EscapedText }
         return .usage("unknown command \"\(word)\"\(hint ?? "")", advice: usageAdvice)

@@ -10,6 +10,7 @@ package struct Output: Sendable {
         case jsonl
         case yaml
         case name
+        case csv
     }
 
     package let form: Form
@@ -18,6 +19,8 @@ package struct Output: Sendable {
     /// The format of times; nil: the default of the result.
     let timeFormat: TextRendering.TimeFormat?
     let context: ProcessContext
+    /// Nil unless the form is `csv` and the command has a result.
+    var csv: CSVRendering?
 
     /// Prints a result.
     ///
@@ -36,6 +39,7 @@ package struct Output: Sendable {
         case .json: return JSONRendering.page(value)
         case .yaml: return YAMLRendering.page(value)
         case .jsonl: return (rows ?? [value]).map { JSONRendering.line($0) + "\n" }.joined()
+        case .csv: return csv.map { $0.header + $0.lines(rows ?? [value]) } ?? ""
         case .name:
             let name = layout.name ?? ""
             return (rows ?? [value]).map { text.name($0[name]) + "\n" }.joined()

@@ -87,7 +87,7 @@ extension Program {
                 isTerminal: context.outputIsTerminal),
             timeFormat: configuration[StandardOptions.timeFormat.name].origin == .builtIn
                 ? nil : .init(rawValue: value(StandardOptions.timeFormat)),
-            context: context)
+            context: context, csv: form == .csv ? command.csv : nil)
         for option in command.options where option.kind == .time {
             let text = configuration[option.name].values.last
             if let said = text.flatMap({ TimeText.assumption($0, now: context.now()) }) {

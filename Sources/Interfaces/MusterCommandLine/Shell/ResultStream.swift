@@ -44,6 +44,13 @@ package final class ResultStream: Sendable {
     package func send(_ items: [ResultValue]) throws {
         if let take = output.context.takeResult { return items.forEach(take) }
         if output.form == .table || output.form == .wide { return try sendRows(items) }
+        if let csv = output.csv {
+            let isFirst = state.withLock { state in
+                defer { state.isHeadPrinted = true }
+                return !state.isHeadPrinted
+            }
+            return try output.context.writeOutput((isFirst ? csv.header : "") + csv.lines(items))
+        }
         for item in items {
             let text =
                 switch output.form {

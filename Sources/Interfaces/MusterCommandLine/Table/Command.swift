@@ -44,6 +44,7 @@ package struct Command: Sendable {
     package var result: Result? { makeResult() }
     package var shape: ResultShape? { result?.shape }
     package var layout: ResultLayout? { result?.layout }
+    package var csv: CSVRendering? { result.map { CSVRendering($0.shape, rows: $0.layout?.rows) } }
     /// Subcommands. A command with subcommands does nothing by itself.
     package private(set) var commands: [Command] = []
     package private(set) var run: Run?

@@ -40,6 +40,9 @@ package struct Program: Sendable {
     package let sections: [Section]
     /// The names of the commands with which the help begins.
     package let mostUsed: [String]
+    /// The own command for a word of another program, or for two words with a space between them.
+    package var foreignCommands: [String: String] { makeForeignCommands() }
+    private let makeForeignCommands: @Sendable () -> [String: String]
     /// The terms that `help WORD` explains.
     package var glossary: [Term] { readGlossary() }
     /// Only `help` needs the terms, so other commands do not spend time on reading them.
@@ -51,6 +54,7 @@ package struct Program: Sendable {
         discussion: String = "",
         examples: [Command.Example] = [], options: [CommandOption] = [], sections: [Section],
         mostUsed: [String] = [],
+        foreignCommands: @escaping @autoclosure @Sendable () -> [String: String] = [:],
         glossary: @escaping @autoclosure @Sendable () -> [Term] = []
     ) {
         self.name = name
@@ -60,6 +64,7 @@ package struct Program: Sendable {
         self.discussion = discussion
         self.examples = examples
         self.mostUsed = mostUsed
+        makeForeignCommands = foreignCommands
         readGlossary = glossary
         self.options = options + StandardOptions.all
         self.sections = sections + [Section("About \(name)", BuiltInCommands.all)]

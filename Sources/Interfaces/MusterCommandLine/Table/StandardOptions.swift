@@ -4,7 +4,7 @@ import MusterRuntime
 package enum StandardOptions {
     package static let output = CommandOption(
         "output", "o", "w", value: "FORM",
-        .word(["table", "wide", "json", "jsonl", "yaml", "name", "help"]),
+        .word(["table", "wide", "json", "jsonl", "yaml", "csv", "name", "help"]),
         "the output format; help: print the structure of the JSON output", default: "table",
         isSetting: true)
     package static let configuration = CommandOption(

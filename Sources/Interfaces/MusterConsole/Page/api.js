@@ -8,7 +8,8 @@ export class Problem extends Error {
   }
 }
 
-function address(path, options) {
+/** The URL of a query. */
+export function address(path, options) {
   const query = new URLSearchParams();
   for (const [name, value] of Object.entries(options)) {
     for (const each of [value].flat()) if (each !== null && each !== undefined && each !== '' && each !== false) query.append(name, each);

@@ -1,6 +1,6 @@
 // The history of a cluster: the membership after any decision, its reasons, and the differences between two decisions.
 import {h, at, count, date, prose} from './dom.js';
-import {get} from './api.js';
+import {address, get} from './api.js';
 import {badge, decisions, feed, matrix, removals, tone, view} from './parts.js';
 import {heading} from './cluster.js';
 import {timeline, timelineKey} from './timeline.js';
@@ -44,7 +44,9 @@ export function history(name, options, {go}) {
         h('div.split', null,
           h('div', null,
             h('section.sheet', null, h('h2', null, `Membership after decision ${past.seq}`),
-              past.frozen && h('p.refusal', null, prose(past.frozen)), matrix(name, past.nodes, past.groups, true)),
+              past.frozen && h('p.refusal', null, prose(past.frozen)), matrix(name, past.nodes, past.groups, true),
+              h('p', null, 'Download as CSV: ', report(name, 'these members', {at: past.seq}), ', or ',
+                report(name, 'all periods of membership', {since: '1970-01-01T00:00:00Z'}))),
             past.removals.length > 0 && h('section.sheet', null, h('h2', null, 'Removals at that time'), removals(name, past.removals, {moment: past.at}))),
           h('div', null,
             h('section.sheet', null, h('h2', null, `Why decision ${past.seq}`), reasons(why)),
@@ -65,6 +67,11 @@ export function history(name, options, {go}) {
       pick(element) { show({at: element.dataset.seq}); },
     },
   };
+}
+
+/** A link that downloads the result of `muster members`. */
+function report(cluster, text, options) {
+  return h('a', {href: address('members', {cluster, ...options, output: 'csv'}), download: ''}, text);
 }
 
 /** A time as the value of a field. */

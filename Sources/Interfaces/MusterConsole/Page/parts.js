@@ -200,7 +200,7 @@ export function feed(all, {here = null} = {}) {
   }, h('span', null, at(decision.time), h('br'), h('a.number', {href: view(decision.cluster, 'history', {at: decision.seq})}, decision.seq)),
   h('div', null, decision.events.slice(0, 6).map(event => h('p', {class: tone(event.event) === 'bad' ? 'refusal' : isRoutine(event.event) ? 'quiet' : null}, prose(event.sentence))),
     decision.events.length > 6 && h('p.quiet', null, `and ${count(decision.events.length - 6, 'more event')}`),
-    decision.principal && h('p', null, asked(decision.principal))))));
+    decision.principal && h('p', null, asked(decision.requester ?? decision.principal))))));
 }
 
 // Proofs

@@ -1,6 +1,7 @@
 package import MusterJournal
 package import MusterModel
 internal import MusterState
+internal import MusterWire
 
 /// What `muster why` tells of a node in a list of members. Such a node has few events, so all are told.
 package struct ListStory {
@@ -70,8 +71,9 @@ package struct ListStory {
             for case .list(.memberRemoved(let command, let why)) in decision.events
             where command.node == name {
                 let cause = why == .request ? "" : ", \(ListSentences.words(why))"
-                return
-                    "\(name) was removed at \(Messages.moment(decision.at)) by \(decision.principal?.text ?? "Muster")\(cause)"
+                let author = RequestAuthor(of: decision, InputReader())
+                let person = author?.name ?? decision.principal?.text ?? "Muster"
+                return "\(name) was removed at \(Messages.moment(decision.at)) by \(person)\(cause)"
             }
         }
         return nil

@@ -87,7 +87,7 @@ extension ResultForm.Member {
     var name: String { field.name }
 
     /// The same member, whose column is left out if no row has a value.
-    var unlessAllLackIt: Self {
+    package var unlessAllLackIt: Self {
         var member = self
         member.column.needsValue = true
         return member

@@ -94,9 +94,9 @@ package enum Messages {
     }
 
     /// Why a change was started, after "because".
-    static func reason(_ change: Change) -> String {
+    static func reason(_ change: Change, askedBy author: RequestAuthor? = nil) -> String {
         switch change.reason {
-        case .request: "\(change.principal?.text ?? "a person") asked for it"
+        case .request: "\(author?.name ?? change.principal?.text ?? "a person") asked for it"
         case .policy where change.kind == .join: "the policy lets it join"
         case .policy where change.newcomer?.node == change.node: "its data was lost"
         case .policy where change.kind == .remove:

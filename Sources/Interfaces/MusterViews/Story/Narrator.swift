@@ -28,7 +28,7 @@ struct Narrator {
     }
 
     /// Who has caused the decision by a request.
-    var person: String { decision.principal?.text ?? "somebody" }
+    var person: String { scope.author?.name ?? decision.principal?.text ?? "somebody" }
 
     /// The reason that this person gave, as the end of a sentence; empty without one.
     var givenReason: String { Self.quoted(scope.request(behind: decision)?.reason ?? "") }

@@ -29,10 +29,10 @@ struct NodeNarrator {
             [.closes(.outside(node)), verbatim]
         case .identityConflict(let node, let refusal): conflict(of: node, refusal)
         case .conflictEnded(let node): [.closes(.conflict(node)), verbatim]
-        case .drained(let node, let person, _):
+        case .drained(let node, _, _):
             [
                 .origin, .opens(.drain(node)),
-                .says("\(person.text) began to drain \(node)" + context.givenReason),
+                .says("\(context.person) began to drain \(node)" + context.givenReason),
             ]
         case .held(let node, let claim): held(node, claim, "put \(node) on hold", permit: claim.id)
         case .holdEnded(let node, let id, _): [.closes(.hold(node, permit: id)), verbatim]
@@ -185,7 +185,7 @@ struct NodeNarrator {
         -> [Happening]
     {
         let sentence =
-            "\(claim.owner) \(deed) until \(Messages.moment(claim.until))"
+            "\(context.scope.author?.name ?? claim.owner) \(deed) until \(Messages.moment(claim.until))"
             + (claim.name.map { " for \($0)" } ?? "")
         return [
             .origin, .opens(.hold(node, permit: permit)),

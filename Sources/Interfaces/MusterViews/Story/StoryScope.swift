@@ -29,6 +29,9 @@ struct StoryScope {
     private(set) var held: Set<NodeID> = []
     /// Whether no node is removed, because too many are silent.
     private(set) var isFrozen = false
+    /// Who has asked for the present decision; nil if nobody has, or if that is not known.
+    private(set) var author: RequestAuthor?
+    private var authors = RequestAuthors()
     private var last = SequenceNumber(0)
     private let inputs = InputReader()
 
@@ -50,6 +53,7 @@ struct StoryScope {
             isFrozen = false
         }
         last = entry.sequence
+        author = authors.author(of: entry.decision)
         for case .change(.started(let change, _)) in entry.decision.events
         where hasPart(in: change, startedBy: entry.decision) {
             changes[change.node] = change

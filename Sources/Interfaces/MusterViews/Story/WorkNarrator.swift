@@ -137,9 +137,8 @@ struct WorkNarrator {
             return found + [.says("\(name) went on with the new disk")]
         }
         if change.reason == .silence { found += proofOfSilence(of: change.node, proofs) }
-        return found + [
-            .says("\(name) began, because \(Messages.reason(change))" + context.givenReason)
-        ]
+        let reason = Messages.reason(change, askedBy: scope.author)
+        return found + [.says("\(name) began, because \(reason)" + context.givenReason)]
     }
 
     /// What the leader saw in the group that had the fewest voters to spare.
@@ -172,7 +171,8 @@ struct WorkNarrator {
 
     private func reason(_ move: Move) -> String {
         guard move.why == .lost, let old = move.oldNode, old != move.newNode else {
-            return Messages.reason(move) + (move.why == .request ? context.givenReason : "")
+            let asked = "\(context.person) asked for it" + context.givenReason
+            return move.why == .request ? asked : Messages.reason(move)
         }
         if scope.changes[old]?.kind.isRemoval == true { return "\(old) was being removed" }
         return context.open.contains(.drain(old))

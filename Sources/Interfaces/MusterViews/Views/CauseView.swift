@@ -1,4 +1,5 @@
 internal import MusterCore
+internal import MusterJournal
 package import MusterModel
 internal import MusterState
 package import MusterWire
@@ -20,6 +21,8 @@ package struct CauseView {
     package private(set) var eventID: String?
     /// Who sent the input, and whether its name was checked; nil if the input does not say.
     package private(set) var sender: String?
+    /// Nil unless the input is a request.
+    package private(set) var author: RequestAuthor?
     /// The kind of a change to the journal itself.
     package private(set) var managerWord: String?
 
@@ -31,15 +34,18 @@ package struct CauseView {
         case .manager(let cause):
             kind = .manager
             managerWord = "\(cause.kind)"
-            sentence = Self.words(cause)
+            sentence = Self.words(cause, of: decision)
         case .input(let position, _, let event):
             // The manager could read the input, but this version may be older.
             let incoming = try? inputs.read(position.partition.topic, causeEvent: event)
             eventID = incoming?.event.id
-            sender = incoming.flatMap(Self.sender)
+            author = incoming.flatMap(RequestAuthor.init)
+            sender =
+                author?.origin ?? incoming?.event.authenticated.map { "authenticated as \($0)" }
             kind = position.partition.topic == .requests ? .request : .fact
             node = incoming.flatMap { Self.node(of: $0.message) }
-            sentence = (incoming.map { Self.words($0.message) } ?? "an input") + " (\(position))"
+            let words = incoming.map { [author] in Self.words($0.message, by: author) }
+            sentence = (words ?? "an input") + " (\(position))"
         }
     }
 
@@ -63,7 +69,7 @@ package struct CauseView {
         }
     }
 
-    private static func words(_ cause: Decision.ManagerCause) -> String {
+    private static func words(_ cause: Decision.ManagerCause, of decision: Decision) -> String {
         switch cause {
         case .unreadable(let position, _):
             "no decision about the input at \(position) was possible; the input is in quarantine"
@@ -77,19 +83,8 @@ package struct CauseView {
         case .restored(let taken, let reason):
             "the journal was restored from a backup of \(Messages.moment(taken)); all removal delays "
                 + "start again" + (reason.isEmpty ? "" : ": \(reason)")
+        case .recordsLost: JournalGap(recordedBy: decision, after: decision.at)?.sentence ?? ""
         }
-    }
-
-    private static func sender(of input: InputReader.Incoming) -> String? {
-        let proof = input.event.authenticated.map { "authenticated as \($0)" }
-        guard case .request(let request) = input.message.content, let sender = request.sender else {
-            return proof
-        }
-        let (name, process) = (request.principal.text, "\(sender.account) on \(sender.machine)")
-        if let proof { return "\(process), \(proof)" }
-        let check = sender.isAuthenticated ? "has authenticated" : "claims the name"
-        return name == sender.account && !sender.isAuthenticated
-            ? process : "\(process), which \(check) \(name)"
     }
 
     /// The node that an input concerns; nil: the cluster.
@@ -99,11 +94,12 @@ package struct CauseView {
         return message.node
     }
 
-    private static func words(_ message: InputMessage) -> String {
+    private static func words(_ message: InputMessage, by author: RequestAuthor?) -> String {
         switch message.content {
         case .request(let request):
             let reason = request.reason.isEmpty ? "" : ", \"\(request.reason)\""
-            return "\(request.principal.text) requests: \(Messages.asked(request.action))\(reason)"
+            let name = author?.name ?? request.principal.text
+            return "\(name) requests: \(Messages.asked(request.action))\(reason)"
         case .heartbeat(let heartbeat): return "a heartbeat of \(heartbeat.identity.node.text)"
         case .report(let report): return "a report of \(report.observer.node.text)"
         case .fact(let fact): return Messages.sentence(fact)

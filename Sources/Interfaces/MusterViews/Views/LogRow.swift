@@ -6,16 +6,38 @@ package import MusterWire
 
 /// One event of a decision, as `muster log` and the feed of the HTTP API show it.
 package struct LogRow: ResultObject {
-    let entry: HistoryEntry
+    package let entry: HistoryEntry
     package let cause: CauseView
-    /// Nil for a change to the journal itself.
+    /// Nil for a change to the journal itself, and for a transition.
     package let event: Event?
+    /// Set instead of an event in the rows of `muster log --membership`.
+    private var transition: MemberTransition?
+    private var author: RequestAuthor?
 
     /// The kinds of event in the journal, and the changes to the journal itself.
     package static let events = Event.cases.all + Decision.ManagerCause.cases.all
 
+    private init(
+        _ entry: HistoryEntry, _ cause: CauseView, _ event: Event?, _ author: RequestAuthor?
+    ) {
+        self.entry = entry
+        self.cause = cause
+        self.event = event
+        self.author = author
+    }
+
+    /// The row of a change of the membership, with the requester of that change.
+    package init(_ transition: MemberTransition, in entry: HistoryEntry, _ inputs: InputReader) {
+        self.init(entry, CauseView(entry.decision, inputs), nil, transition.motive.author)
+        self.transition = transition
+    }
+
     /// A row for each event of a decision.
-    package static func all(of entry: HistoryEntry, _ inputs: InputReader) -> [LogRow] {
+    ///
+    /// - Parameter author: of the earlier request that the decision follows from, if that is known.
+    package static func all(
+        of entry: HistoryEntry, _ inputs: InputReader, author: RequestAuthor? = nil
+    ) -> [LogRow] {
         let cause = CauseView(entry.decision, inputs)
         // Changes to the journal itself have no events, but belong to the history.
         let isChange = entry.decision.events.isEmpty && cause.managerWord != nil
@@ -26,7 +48,15 @@ package struct LogRow: ResultObject {
                 // Each lifecycle event has this beside its effect.
                 if case .list(.noted) = $0 { false } else { true }
             }
-        return events.map { LogRow(entry: entry, cause: cause, event: $0) }
+        return events.map { LogRow(entry, cause, $0, author ?? cause.author) }
+    }
+
+    private var kind: String {
+        transition?.kind.rawValue ?? event.map { "\($0.kind)" } ?? cause.managerWord ?? ""
+    }
+
+    private var principal: Principal? {
+        transition == nil ? entry.decision.principal : author?.principal
     }
 
     package static let form = ResultForm<LogRow>([
@@ -35,16 +65,18 @@ package struct LogRow: ResultObject {
         },
         .init("seq", "the number of the decision", width: 5) { $0.entry.sequence },
         .init("cluster", "the cluster's name", width: 8, minor: 2) { $0.entry.cluster },
-        .init("event", "the kind of event", width: 20, minor: 1) { row in
-            row.event.map { "\($0.kind)" } ?? row.cause.managerWord ?? ""
+        .init("event", "the kind of event", width: 20, minor: 1) { $0.kind },
+        .init("node", "the node that the event concerns", .hidden) {
+            $0.transition?.node ?? $0.event?.subject.node
         },
-        .init("node", "the node that the event concerns", .hidden) { $0.event?.subject.node },
         .init("group", "the group that the event concerns", .hidden) { $0.event?.subject.group },
-        .init("principal", "the requester", title: "requested by", width: 8) {
-            $0.entry.decision.principal
-        },
+        .init("principal", "the name in the request", .hidden) { $0.principal },
+        .init(
+            "requester", "that name, with its sender if it was only claimed", title: "requested by",
+            width: 8
+        ) { $0.author?.name ?? $0.principal?.text },
         .init("sentence", "the description of the event", title: "description") { row in
-            row.event.map(Messages.sentence) ?? row.cause.sentence
+            row.transition?.sentence ?? row.event.map(Messages.sentence) ?? row.cause.sentence
         },
         .init("refusal", "the code of the reason in the description; absent: none", .wide) {
             $0.event?.obstacle?.code

@@ -60,6 +60,20 @@ extension Invocation {
             credential: text(CommonOptions.credential.name))
     }
 
+    /// Whether `--file` names a copy of the log.
+    var readsCopy: Bool { !configuration[CommonOptions.copies.name].values.isEmpty }
+
+    /// Like `withHistory`, for an answer about the past. It first says which time the source covers.
+    func withPast<Result>(_ body: (any EventLog, SourcePeriod) async throws -> Result) async throws
+        -> Result
+    {
+        try await withHistory { log in
+            let period = try await SourcePeriod(of: log, self)
+            period.say(self)
+            return try await body(log, period)
+        }
+    }
+
     /// Opens the copies that `CommonOptions.copies` names. Without any, or for a command without
     /// that option, opens the log.
     func withHistory<Result>(_ body: (any EventLog) async throws -> Result) async throws -> Result {

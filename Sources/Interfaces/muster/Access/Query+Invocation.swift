@@ -17,7 +17,11 @@ extension Query {
             let query = try await Query(call, log)
             // A server has no standard error for each client.
             if SharedLog.current == nil {
-                query.sayFreshness()
+                if call.readsCopy {
+                    try await SourcePeriod(of: log, call).say(call)
+                } else {
+                    query.sayFreshness()
+                }
                 query.sayTroubles()
             }
             return try await body(query)

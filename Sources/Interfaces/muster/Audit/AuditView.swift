@@ -27,6 +27,9 @@ struct AuditView: ResultObject {
         self.place = place
     }
 
+    /// The time of the newest decision that was checked.
+    var end: Timestamp { audit.reader.clusters.map(\.state.at).max() ?? .zero }
+
     func exitCode(_ call: Invocation) -> ExitCode {
         let faults = audit.findings.filter { call.flag("strict") || !$0.isHarmless }
         if audit.findingCount > audit.findings.count {

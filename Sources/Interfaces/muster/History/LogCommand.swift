@@ -19,9 +19,7 @@ enum LogCommand {
         examples: [
             .init("log", "print all events"), .init("log -f", "print the last events and new ones"),
             .init("log --node n3 --since 1h", "print the decisions about n3 in the last hour"),
-            .init(
-                "log --event nodeRemoved --since 7d", "list the nodes that Muster removed last week"
-            ),
+            .init("log --membership --since 7d", "print who has come and gone in the last week"),
             .init(
                 "log --since 14:00 --until 14:30",
                 "print the events of half an hour of today, in UTC"),
@@ -40,6 +38,9 @@ enum LogCommand {
                 "print only events of this kind",
                 repeats: true),
             CommandOption(
+                flag: "membership",
+                summary: "print only a line for each node that comes, goes or gets another role"),
+            CommandOption(
                 "node", value: "NODE", .listed(by: ["nodes"]), "print only events about this node"),
             CommandOption(
                 "lines", "n", value: "COUNT", .number(0...Int64.max),
@@ -52,16 +53,17 @@ enum LogCommand {
         exitCodes: [.notFound, .notPermitted, .interrupted, .terminated],
         result: Command.Result(LogRow.form.description.shape)
     ) { call in
-        if call.flag("follow"), !call.texts(CommonOptions.copies.name).isEmpty {
+        if call.flag("follow"), call.readsCopy {
             throw CommandError.usage(
                 "--follow and --file cannot be used together, because a copy does not change")
         }
-        try await call.withHistory { log in
-            let filter = try Filter(call)
+        let filter = try LogFilter(call)
+        try await call.withPast { log, period in
+            period.warnIfBeyond(filter.until ?? filter.since, call)
             let stream = ResultStream(
                 call.output, LogRow.form.description.tableColumns, name: "seq")
-            if let limit = call.number("limit") {
-                try await printPage(stream, filter, call, log, UInt64(clamping: limit))
+            if call.number("limit") != nil {
+                try await printPage(stream, filter, call, log)
             } else {
                 try await printAll(stream, filter, call, log)
             }
@@ -71,29 +73,31 @@ enum LogCommand {
 
     /// A part of one cluster's history. Only this part is read.
     private static func printPage(
-        _ stream: ResultStream, _ filter: Filter, _ call: Invocation, _ log: any EventLog,
-        _ limit: UInt64
+        _ stream: ResultStream, _ filter: LogFilter, _ call: Invocation, _ log: any EventLog
     ) async throws {
         let query = try await Query(call, log)
         let state = try query.cluster()
-        let first = max(1, filter.from)
-        let last = min(
-            state.head.sequence.value, first.addingReportingOverflow(limit - 1).partialValue)
-        guard first <= last else { return }
-        let numbers = Set((first...last).map { SequenceNumber($0) })
-        let inputs = InputReader()
-        let entries = try await ChainWalk(query, state).decisions(numbered: numbers)
-            .filter(filter.admits)
-        try stream.send(entries.flatMap { rows($0, filter, inputs) })
+        let last = min(state.head.sequence.value, filter.numbers.upperBound)
+        guard filter.numbers.lowerBound <= last else { return }
+        var selection = LogSelection(filter)
+        if filter.isOfMembership {
+            _ = try await Query.history(call, log) { entry, after in
+                if entry.cluster == state.id { selection.take(entry, after) }
+            }
+        } else {
+            let numbers = Set((filter.numbers.lowerBound...last).map { SequenceNumber($0) })
+            for entry in try await ChainWalk(query, state).decisions(numbered: numbers) {
+                selection.take(entry)
+            }
+        }
+        try stream.send(selection.drain().map(LogRow.form.value))
     }
 
     private static func printAll(
-        _ stream: ResultStream, _ filter: Filter, _ call: Invocation, _ log: any EventLog
+        _ stream: ResultStream, _ filter: LogFilter, _ call: Invocation, _ log: any EventLog
     ) async throws {
-        let inputs = InputReader()
-        var (query, entries) = try await decisions(filter, call, log)
-        entries.sort { ($0.decision.at, $0.position) < ($1.decision.at, $1.position) }
-        var rows = entries.flatMap { Self.rows($0, filter, inputs) }
+        var (query, selection) = try await read(filter, call, log)
+        var rows = selection.drain()
         let hasStart = ["from", "since", "until"].contains { call.text($0) != nil }
         let lines = call.number("lines") ?? (call.flag("follow") && !hasStart ? 10 : nil)
         if let lines { rows = rows.suffix(Int(clamping: lines)) }
@@ -107,23 +111,24 @@ enum LogCommand {
         } else if rows.isEmpty, filter.since > .zero, !call.flag("follow") {
             call.output.note("no such event was recorded since \(Messages.moment(filter.since))")
         }
-        try stream.send(rows)
+        try stream.send(rows.map(LogRow.form.value))
         guard call.flag("follow") else { return }
         try await query.follow(withEvents: true) { follower in
             while true {
-                for entry in try await follower.next(waitingUpTo: .seconds(10))
-                where filter.admits(entry.entry) {
-                    try stream.send(Self.rows(entry.entry, filter, inputs))
+                for next in try await follower.next(waitingUpTo: .seconds(10)) {
+                    selection.take(next.entry, next.after)
+                    try stream.send(selection.drain().map(LogRow.form.value))
                 }
             }
         }
     }
 
-    /// The wanted decisions, and the clusters after the last decision that was read.
-    private static func decisions(_ filter: Filter, _ call: Invocation, _ log: any EventLog)
-        async throws -> (Query, [HistoryEntry])
+    /// The wanted rows, and the clusters after the last decision that was read.
+    private static func read(_ filter: LogFilter, _ call: Invocation, _ log: any EventLog)
+        async throws -> (Query, LogSelection)
     {
-        if filter.since > .zero, call.texts(CommonOptions.copies.name).isEmpty {
+        var selection = LogSelection(filter)
+        if filter.since > .zero, !filter.isOfMembership, !call.readsCopy {
             let query = try await Query(call, log)
             if let name = query.scope.cluster, query.decided(name) == nil {
                 throw Query.unknown(name)
@@ -131,61 +136,11 @@ enum LogCommand {
             if JournalTrouble.all(in: query.projection).isEmpty,
                 let recent = try await JournalTail(query).decisions(since: filter.since)
             {
-                return (query, recent.filter(filter.admits))
+                for entry in recent { selection.take(entry) }
+                return (query, selection)
             }
         }
-        var entries: [HistoryEntry] = []
-        let query = try await Query.history(call, log) { entry, _ in
-            if filter.admits(entry) { entries.append(entry) }
-        }
-        return (query, entries)
-    }
-
-    /// A row for each wanted event of a decision.
-    private static func rows(
-        _ entry: HistoryEntry, _ filter: Filter, _ inputs: InputReader
-    ) -> [ResultValue] {
-        LogRow.all(of: entry, inputs).filter(filter.admits).map { LogRow.form.value(of: $0) }
-    }
-
-    struct Filter {
-        private var cluster: ClusterID?
-        fileprivate var from: UInt64 = 0
-        fileprivate var since: Timestamp = .zero
-        private var until: Timestamp?
-        fileprivate var node: NodeID?
-        /// Empty: every kind.
-        private var kinds: Set<String> = []
-
-        init(_ call: Invocation) throws {
-            cluster = try call.name(option: CommonOptions.cluster.name)
-            from = UInt64(clamping: call.number("from") ?? 0)
-            since = call.timestamp("since") ?? .zero
-            until = call.timestamp("until")
-            node = try call.name(option: "node")
-            kinds = Set(call.texts("event"))
-        }
-
-        func admits(_ entry: HistoryEntry) -> Bool {
-            entry.cluster == cluster ?? entry.cluster && entry.sequence.value >= from
-                && entry.decision.at >= since && entry.decision.at <= until ?? entry.decision.at
-        }
-
-        func admits(_ kind: String) -> Bool { kinds.isEmpty || kinds.contains(kind) }
-
-        /// The answer to a request concerns the node of the request.
-        func admits(_ row: LogRow) -> Bool {
-            let cause = row.cause
-            guard let event = row.event else {
-                return node == nil && admits(cause.managerWord ?? "")
-            }
-            guard admits("\(event.kind)") else { return false }
-            guard let node else { return true }
-            if case .group(.driftDetected(_, let appeared, let vanished, let changed)) = event {
-                return (appeared + vanished + changed).contains(node)
-            }
-            if let subject = event.subject.node { return subject == node }
-            return event.subject.group == nil && cause.kind == .request && cause.node == node
-        }
+        let query = try await Query.history(call, log) { selection.take($0, $1) }
+        return (query, selection)
     }
 }

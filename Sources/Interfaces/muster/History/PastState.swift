@@ -27,7 +27,8 @@ enum AtCommand {
         result: .page(PastCluster.self, rows: "nodes", name: "node", isOfPast: true)
     ) { call in
         let moment = try Moment(call.argument("MOMENT") ?? "", call)
-        return try await call.withHistory { log in
+        return try await call.withPast { log, period in
+            period.warnIfBeyond(moment.time, call)
             let past = try await PastState.find([moment], call, log)[0]
             try call.show(PastCluster(past: past, askedTime: moment.time))
             return .ok
@@ -105,7 +106,8 @@ enum DiffCommand {
         result: .page(Difference.self, rows: "changes", name: "name", isOfPast: true)
     ) { call in
         let moments = try ["A", "B"].map { try Moment(call.argument($0) ?? "", call) }
-        return try await call.withHistory { log in
+        return try await call.withPast { log, period in
+            period.warnIfBeyond(moments.compactMap(\.time).max(), call)
             let found = try await PastState.find(moments, fromFirst: true, call, log)
             try call.show(Difference(from: found[0], to: found[1]))
             return .ok
@@ -228,7 +230,8 @@ struct Moment {
     private let text: String
     fileprivate let point: Point
 
-    fileprivate var time: Timestamp? { if case .time(let time) = point { time } else { nil } }
+    /// Nil if the point is a decision.
+    var time: Timestamp? { if case .time(let time) = point { time } else { nil } }
 
     init(_ text: String, _ call: Invocation) throws(CommandError) {
         self.text = text

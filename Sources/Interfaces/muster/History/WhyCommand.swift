@@ -51,8 +51,7 @@ enum WhyCommand {
             let isWhole = call.flag("all")
             let chain = try await WhyChain.find(subject, query, state, isWhole: isWhole)
             // Nobody can act on a copy.
-            let isCopy = !call.texts(CommonOptions.copies.name).isEmpty
-            let evidence = isCopy ? nil : try await presentEvidence(of: state, query)
+            let evidence = call.readsCopy ? nil : try await presentEvidence(of: state, query)
             let named = query.namesCluster ? state.id : nil
             var page = WhyPage(
                 subject: subject, state: state, chain: chain, isWhole: isWhole, cluster: named,

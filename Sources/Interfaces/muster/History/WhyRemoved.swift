@@ -58,9 +58,8 @@ struct WhyRemoved {
     }
 
     private func reason(_ tombstone: Tombstone) -> String {
-        let by = request(before: tombstone.at).map { request in
-            "by \(request.principal.text)"
-                + (request.reason.isEmpty ? "" : ": \"\(request.reason)\"")
+        let by = author(before: tombstone.at).map { author in
+            "by \(author.name)" + (author.reason.isEmpty ? "" : ": \"\(author.reason)\"")
         }
         switch tombstone.reason {
         case .request: return by ?? "by a request"
@@ -120,15 +119,15 @@ struct WhyRemoved {
         }
     }
 
-    /// The request that the removal answered; nil if nobody requested it.
-    private func request(before moment: Timestamp) -> Request? {
-        guard let change = changes.last(where: { $0.entry.decision.at <= moment }),
-            change.change.principal != nil,
-            case .input(let position, _, let event) = change.entry.decision.cause,
-            // Unreadable only if a later version wrote it.
-            let incoming = try? InputReader().read(position.partition.topic, causeEvent: event),
-            case .request(let request) = incoming.message.content
+    /// Who has requested the removal; nil if nobody has.
+    private func author(before moment: Timestamp) -> RequestAuthor? {
+        guard let last = changes.last(where: { $0.entry.decision.at <= moment }),
+            last.change.principal != nil
         else { return nil }
-        return request
+        var authors = RequestAuthors()
+        for entry in entries where entry.sequence < last.entry.sequence {
+            _ = authors.author(of: entry.decision)
+        }
+        return authors.author(of: last.entry.decision)
     }
 }

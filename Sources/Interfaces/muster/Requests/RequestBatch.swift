@@ -71,7 +71,7 @@ enum RequestBatch {
                 try call.show(isBrief ? outcome.brief : outcome)
             }
             return
-        case .json, .jsonl, .yaml: break
+        case .json, .jsonl, .yaml, .csv: break
         }
         guard var first = outcomes.first else { return }
         first.others = Array(outcomes.dropFirst())

@@ -20,7 +20,10 @@ extension Manager {
             let identity = ManagerIdentity(
                 id: Identifier(high: .random(in: 0 ... .max), low: .random(in: 0 ... .max)),
                 version: options.version)
-            while try await session(identity, request) == .restart {}
+            var traces: [RecordTrace] = []
+            while case .restart(let read) = try await session(identity, request, after: traces) {
+                traces = read
+            }
         } catch {
             await log.close()
             throw error
@@ -31,16 +34,16 @@ extension Manager {
     /// Tests the permission to write with a harmless record, so that a manager without that
     /// permission fails at its start.
     ///
-    /// - Returns: false if the manager is to stop.
+    /// - Returns: the time of the log; nil if the manager is to stop.
     /// - Throws: the error with which the log refuses the record.
-    private func canWrite(
+    private func testWrite(
         _ identity: ManagerIdentity, _ request: StopRequest
-    ) async throws -> Bool {
+    ) async throws -> Timestamp? {
         do {
             let record = NewRecord(ManagerRecord.outgoing(ended: identity.id), 0)
             return try await retryingTransientErrors("writing to the log", request) {
                 try await log.append(record)
-            } != nil
+            }?.appended
         } catch let error as LogError {
             throw ManagerError.log(error)
         }
@@ -68,14 +71,22 @@ extension Manager {
     }
 
     /// Loads the projection and works on it until the end, or until it must be loaded again.
+    ///
+    /// - Parameter traces: the newest records that the previous session had read.
     private func session(
-        _ identity: ManagerIdentity, _ request: StopRequest
+        _ identity: ManagerIdentity, _ request: StopRequest, after traces: [RecordTrace]
     ) async throws -> ManagerSession.Outcome {
         let loaded = try await retryingTransientErrors("reading the journal", request) {
             try await Projection.forManager(of: log)
         }
         // The test write comes second, so that nothing is written to a log that cannot be read.
-        guard let projection = loaded, try await canWrite(identity, request) else { return .ended }
+        guard let projection = loaded, let now = try await testWrite(identity, request) else {
+            return .ended
+        }
+        let recorder = LossRecorder(log: log, identity: identity, logger: logger)
+        try await retryingTransientErrors("recording a loss of records", request) {
+            try await recorder.record(traces + projection.misplacedRecords, now: now)
+        }
         var settings = ManagerSettings(identity: identity)
         settings.allowsShortRemovalDelay = options.allowsShortRemovalDelay
         settings.driverReportsPartitionEnds = true

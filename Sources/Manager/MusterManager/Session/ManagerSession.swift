@@ -43,7 +43,8 @@ final class ManagerSession: Sendable {
     /// How the session ended.
     enum Outcome {
         case ended
-        case restart
+        /// With the newest records that the session had read, which the journal may have lost.
+        case restart([RecordTrace])
     }
 
     /// - Parameter shares: the number of partitions in the journal's header.
@@ -279,7 +280,8 @@ final class ManagerSession: Sendable {
             }
             tasks.cancelAll()
         }
-        return outcome ?? .ended
+        if case .restart = outcome { return .restart(loop.reader.traces) }
+        return .ended
     }
 
     private func perform(
@@ -303,7 +305,7 @@ final class ManagerSession: Sendable {
             case .say(let line): write(line)
             case .restart(let reason):
                 logger.warning("the journal is read again", ["reason": .text(reason)])
-                outcome = .restart
+                outcome = .restart([])
             case .halt(let reason): throw ManagerError.halted(reason)
             case .ended: outcome = outcome ?? .ended
             }

@@ -36,7 +36,7 @@ extension ClusterState {
         case .manager(.restored):
             restartDelaysAfterRestore()
             distrustListAfterRestore()
-        case .timer, .manager(.skipped):
+        case .timer, .manager(.skipped), .manager(.recordsLost):
             break
         }
         if let newest = decision.evidence?.newest { heard = max(heard, newest.appended) }

@@ -1,0 +1,87 @@
+import MusterRuntime
+
+/// Writes results as CSV by RFC 4180: the rows of `-o jsonl`, with a column for each member.
+///
+/// The columns follow from the shape, so they are the same for every result of a command. A member of a
+/// nested object has a column such as `leader.node`. Control characters are escaped as in tables.
+package struct CSVRendering: Sendable {
+    private let columns: [ResultPath]
+
+    /// - Parameters:
+    ///   - shape: that of the result.
+    ///   - rows: the array with the rows; nil: each result is one row.
+    package init(_ shape: ResultShape, rows: ResultPath?) {
+        var row = rows.flatMap { shape[$0] } ?? shape
+        if case .array(let element) = row.content { row = element }
+        columns = Self.leaves(of: row, at: ResultPath([]))
+    }
+
+    private static func leaves(of shape: ResultShape, at path: ResultPath) -> [ResultPath] {
+        guard case .object(let fields) = shape.content else { return [path] }
+        return fields.flatMap { leaves(of: $0.shape, at: path + ResultPath([$0.name])) }
+    }
+
+    /// The line with the names of the columns.
+    package var header: String {
+        Self.line(columns.map { $0.names.isEmpty ? "value" : $0.description })
+    }
+
+    /// A line for each row.
+    package func lines(_ rows: [ResultValue]) -> String {
+        rows.map { row in Self.line(columns.map { row[$0].map(Self.cell) ?? "" }) }.joined()
+    }
+
+    private static func line(_ cells: [String]) -> String {
+        cells.map(quoted).joined(separator: ",") + "\r\n"
+    }
+
+    /// In many countries a spreadsheet also splits a line at semicolons.
+    private static func quoted(_ cell: String) -> String {
+        let needsQuotes =
+            cell.utf8.contains { ",;\"".utf8.contains($0) } || cell.first == " " || cell.last == " "
+        guard needsQuotes else { return cell }
+        // By bytes, because a combining mark makes a quote part of another character.
+        let quote = UInt8(ascii: "\"")
+        let inner = cell.utf8.flatMap { $0 == quote ? [quote, quote] : [$0] }
+        return "\"" + String(decoding: inner, as: UTF8.self) + "\""
+    }
+
+    private static func cell(_ value: ResultValue) -> String {
+        switch value {
+        case .id(let number), .number(let number), .duration(let number): String(number)
+        case .flag(let flag): String(flag)
+        case .time(let time): RFC3339.text(milliseconds: time)
+        case .text, .array, .object: keptAsText(EscapedText.escape(words(value)))
+        }
+    }
+
+    /// A list has spaces between its elements, and an object in a list is JSON.
+    private static func words(_ value: ResultValue) -> String {
+        switch value {
+        case .text(let text): text
+        case .array(let elements): elements.map(words).joined(separator: " ")
+        case .object: JSONRendering.line(value)
+        case .id, .number, .duration, .flag, .time: cell(value)
+        }
+    }
+
+    /// Puts an apostrophe before a text that a spreadsheet would run as a formula, or change into a
+    /// number or a date. A text that begins with an apostrophe gets one too, so that programs can undo this.
+    private static func keptAsText(_ text: String) -> String {
+        guard let first = text.unicodeScalars.first(where: { !$0.properties.isWhitespace }) else {
+            return text
+        }
+        return "=+-@'".unicodeScalars.contains(first) || changesAsValue(text) ? "'" + text : text
+    }
+
+    /// Whether a text looks like a number or a date, such as `007`, `1e5` or `3-4`. A plain integer and
+    /// an IP address look the same afterwards.
+    private static func changesAsValue(_ text: String) -> Bool {
+        let digits = text.count(where: \.isNumber)
+        let isPlainInteger =
+            digits == text.count && digits <= 11 && (text == "0" || text.first != "0")
+        return digits > 0 && !isPlainInteger && text.count { $0 == "." } < 3
+            && text.allSatisfy { $0.isNumber || ".,:/-+%eE ".contains($0) }
+            && text.first?.isLetter == false
+    }
+}

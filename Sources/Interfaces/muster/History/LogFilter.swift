@@ -1,0 +1,60 @@
+import MusterCommandLine
+import MusterJournal
+import MusterModel
+import MusterRuntime
+import MusterViews
+import MusterWire
+
+/// The options of `muster log` that choose its rows.
+struct LogFilter {
+    /// The numbers of the wanted decisions.
+    let numbers: ClosedRange<UInt64>
+    let since: Timestamp
+    let until: Timestamp?
+    let node: NodeID?
+    /// Whether the rows are the changes of the membership instead of the events.
+    let isOfMembership: Bool
+    private let cluster: ClusterID?
+    /// Empty: every kind.
+    private let kinds: Set<String>
+
+    init(_ call: Invocation) throws {
+        let first = UInt64(clamping: call.number("from") ?? 1)
+        numbers = first...(call.number("limit").map { first + UInt64(clamping: $0) - 1 } ?? .max)
+        since = call.timestamp("since") ?? .zero
+        node = try call.name(option: "node")
+        isOfMembership = call.flag("membership")
+        cluster = try call.name(option: CommonOptions.cluster.name)
+        until = call.timestamp("until")
+        kinds = Set(call.texts("event"))
+        if isOfMembership, !kinds.isEmpty {
+            throw CommandError.usage("--membership and --event cannot be used together")
+        }
+    }
+
+    func admits(_ entry: HistoryEntry) -> Bool {
+        entry.cluster == cluster ?? entry.cluster && numbers.contains(entry.sequence.value)
+            && entry.decision.at >= since && entry.decision.at <= until ?? entry.decision.at
+    }
+
+    func admits(_ transition: MemberTransition) -> Bool {
+        transition.node == node ?? transition.node
+    }
+
+    /// The answer to a request concerns the node of the request.
+    func admits(_ row: LogRow) -> Bool {
+        let cause = row.cause
+        guard let event = row.event else {
+            return node == nil && admits(kind: cause.managerWord ?? "")
+        }
+        guard admits(kind: "\(event.kind)") else { return false }
+        guard let node else { return true }
+        if case .group(.driftDetected(_, let appeared, let vanished, let changed)) = event {
+            return (appeared + vanished + changed).contains(node)
+        }
+        if let subject = event.subject.node { return subject == node }
+        return event.subject.group == nil && cause.kind == .request && cause.node == node
+    }
+
+    private func admits(kind: String) -> Bool { kinds.isEmpty || kinds.contains(kind) }
+}

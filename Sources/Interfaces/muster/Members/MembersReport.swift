@@ -1,0 +1,106 @@
+import MusterCommandLine
+import MusterJournal
+import MusterModel
+import MusterRuntime
+import MusterViews
+
+/// The result of `muster members`.
+struct MembersReport: ResultObject {
+    let periods: [MembershipPeriod]
+    let source: SourcePeriod
+    /// The time of the first decision; nil if the source has none.
+    let start: Timestamp?
+    let gaps: [Gap]
+    /// The clusters that could not be read to their end.
+    let troubles: [JournalTrouble]
+
+    static let form = ResultForm<MembersReport>([
+        .init("members", "the periods, by cluster, node and time", .table(nil, empty: "no members"))
+        { report in report.periods.map { Row(period: $0, report: report) } },
+        .init("source", "what was read", .hidden) { $0.source.kind },
+        .init("coveredFrom", "the time of its first decision", .hidden) { $0.start },
+        .init("coveredUntil", "the end of the time that it covers", .hidden) { $0.source.end },
+        .init("gaps", "the times for which the journal may lack decisions", .hidden) { $0.gaps },
+        .init("sentences", "what the source covers, and what it lacks", .lines) { $0.sentences },
+    ])
+
+    var sentences: [String] {
+        let period = start.map {
+            "covers the time from \(Messages.moment($0)) until \(Messages.moment(source.end))"
+        }
+        return ["the \(source.kind.rawValue) \(period ?? "has no decision")"]
+            + gaps.map { "warning: in cluster \($0.cluster), \($0.gap.sentence)" }
+            + troubles.map { "warning: \($0.sentence.text)" }
+    }
+
+    struct Gap: ResultObject {
+        let cluster: ClusterID
+        let gap: JournalGap
+
+        static let form = ResultForm<Gap>([
+            .init("cluster", "the cluster's name") { $0.cluster },
+            .init("from", "the start of the gap") { $0.gap.from },
+            .init("until", "the end of the gap") { $0.gap.until },
+            .init("sentence", "its cause") { $0.gap.sentence },
+        ])
+    }
+
+    /// It repeats what the source covers, because a file of rows has no other place for that.
+    struct Row: ResultObject {
+        let period: MembershipPeriod
+        let report: MembersReport
+
+        private var start: MemberTransition.Motive { period.start.motive }
+        private var end: MemberTransition.Motive? { period.end?.motive }
+
+        static let form = ResultForm<Row>([
+            .init("cluster", "the cluster's name", minor: 2) { $0.period.cluster },
+            .init("node", "the node's name") { $0.period.node },
+            .init("role", "its role in this period") { $0.period.role },
+            .init("from", "the start of the period") { $0.period.start.at },
+            .init("to", "its end; absent: it lasts") { $0.period.end?.at }.unlessAllLackIt,
+            .init("cause", "why it began") { $0.start.cause },
+            .init("requester", "who asked for that, with the sender if the name was only claimed") {
+                $0.start.author?.name
+            }.unlessAllLackIt,
+            .init("reason", "the reason that was given", minor: 1) { $0.start.reason.unlessEmpty }
+                .unlessAllLackIt,
+            .init("decision", "the number of the decision that began it", minor: 3) {
+                $0.period.start.sequence
+            },
+            .init("endCause", "why it ended") { $0.end?.cause }.unlessAllLackIt,
+            .init("endRequester", "who asked for the end") { $0.end?.author?.name }.unlessAllLackIt,
+            .init("endReason", "the reason that was given for the end", minor: 1) {
+                $0.end?.reason.unlessEmpty
+            }.unlessAllLackIt,
+            .init("endDecision", "the number of the decision that ended it", minor: 3) {
+                $0.period.end?.sequence
+            }.unlessAllLackIt,
+            .init("sender", "who sent the request: account, machine and credential", .wide) {
+                $0.start.author?.origin
+            }.unlessAllLackIt,
+            .init("endSender", "the same for the end", .wide) { $0.end?.author?.origin }
+                .unlessAllLackIt,
+            .init("coveredFrom", "the time of the source's first decision", .hidden) {
+                $0.report.start
+            },
+            .init("coveredUntil", "the end of the time that the source covers", .hidden) {
+                $0.report.source.end
+            },
+            .init("warning", "why decisions within the period may be missing", .hidden) {
+                $0.warning
+            },
+        ])
+
+        private var warning: String? {
+            let (cluster, end) = (period.cluster, period.end?.at)
+            let gaps = report.gaps.filter {
+                $0.cluster == cluster && $0.gap.until >= period.start.at
+                    && $0.gap.from <= end ?? $0.gap.from
+            }
+            let troubles = report.troubles.filter { $0.cluster == cluster && end == nil }
+            return (gaps.map(\.gap.sentence) + troubles.map(\.sentence.text))
+                .joined(separator: "; ").unlessEmpty
+        }
+    }
+}
