@@ -1,10 +1,10 @@
 import Foundation
 import Testing
 
-/// Runs the samples of docs/guides/reacting.md that need no Kafka.
+/// Runs the samples of docs/guides/publish.md that need no Kafka.
 @Suite(.timeLimit(.minutes(30)))
 struct ReactingGuideTests {
-    /// The first code block in this language, or the example that the guide links.
+    /// The first sample in this language, or the example that the guide links.
     private func block(_ language: String) throws -> String {
         let root = URL(filePath: #filePath).deletingLastPathComponent()
             .deletingLastPathComponent().deletingLastPathComponent()
@@ -13,8 +13,10 @@ struct ReactingGuideTests {
             return try String(contentsOf: example, encoding: .utf8)
         }
         let guide = try String(
-            contentsOf: root.appending(path: "docs/guides/reacting.md"), encoding: .utf8)
-        let start = try #require(guide.range(of: "\n```\(language)\n"))
+            contentsOf: root.appending(path: "docs/guides/publish.md"), encoding: .utf8)
+        let heading = try #require(guide.range(of: "\n## React in a program\n"))
+        let section = guide[heading.upperBound...]
+        let start = try #require(section.range(of: "\n```\(language)\n"))
         let rest = guide[start.upperBound...]
         return String(rest[..<(try #require(rest.range(of: "```\n")).lowerBound)])
     }

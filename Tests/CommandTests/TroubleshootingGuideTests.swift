@@ -3,7 +3,7 @@ import MusterFindings
 import MusterViews
 import Testing
 
-/// The sections of docs/reference/troubleshooting.md are generated from `FindingCode.guide`.
+/// The sections of docs/reference/findings.md are generated from `FindingCode.guide`.
 /// `MUSTER_REWRITE=1 swift test --filter TroubleshootingGuideTests` updates them.
 @Suite struct TroubleshootingGuideTests {
     private static let marker = "--filter TroubleshootingGuideTests -->\n"
@@ -15,7 +15,7 @@ import Testing
 
     @Test func `the guide ends with a section for each code`() throws {
         let guide = URL(filePath: #filePath)
-            .appending(path: "../../../docs/reference/troubleshooting.md").standardized
+            .appending(path: "../../../docs/reference/findings.md").standardized
         let text = try String(contentsOf: guide, encoding: .utf8)
         let start = try #require(text.range(of: Self.marker)).upperBound
         if ProcessInfo.processInfo.environment["MUSTER_REWRITE"] != nil {

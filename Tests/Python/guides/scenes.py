@@ -17,16 +17,22 @@ from guides.transcript import Page
 
 # The page and the heading of each task that has no page with its name. Without a heading, the task is the whole page.
 TASKS = {
-    "existing-etcd": ("etcd", ""),
-    "etcd-recovery": ("etcd-reference", "Recover from a lost majority"),
-    "etcd-rejoin": ("etcd-reference", "Let an old member join again"),
+    "agents": ("reference/agent", "Start an agent by hand"),
+    "console": ("guides/operate", "Use the console and the API"),
+    "copies": ("guides/maintenance", "A node has started with an empty disk"),
+    "etcd-recovery": ("engines/etcd-reference", "Recover from a lost majority"),
+    "etcd-rejoin": ("engines/etcd-reference", "Let an old member join again"),
+    "existing-etcd": ("engines/etcd", ""),
+    "managers": ("guides/kafka", "Run managers as services"),
+    "operations": ("guides/operate", "Check a cluster, and make a change"),
+    "upgrading": ("guides/maintenance", "Restart and upgrade nodes"),
 }
 
 
 def guide(name: str) -> Page:
-    page, task = TASKS.get(name, (name, ""))
-    of_engine = ROOT / f"docs/engines/{page}.md"
-    return Page(of_engine if of_engine.exists() else ROOT / f"docs/guides/{page}.md", task)
+    folder = "engines" if (ROOT / f"docs/engines/{name}.md").exists() else "guides"
+    page, task = TASKS.get(name, (f"{folder}/{name}", ""))
+    return Page(ROOT / f"docs/{page}.md", task)
 
 
 class Scene(contextlib.ExitStack):
@@ -60,6 +66,12 @@ class Scene(contextlib.ExitStack):
 
 def one_machine(scene: Scene) -> None:
     scene.add("desk", 1)
+
+
+def two_members(scene: Scene) -> None:
+    """The cluster `orders`, whose members follow from events."""
+    one_machine(scene)
+    scene.reader.run(guide("publish").steps(1, 2))
 
 
 def two_machines(scene: Scene) -> None:
@@ -179,28 +191,23 @@ def nats_without_a_disk(scene: Scene) -> None:
 
 # The guides whose transcripts are tested.
 SCENES = {
-    "publishing": one_machine,
     "existing-etcd": running_etcd,
-    "auditing": one_machine,
+    "audit": one_machine,
     "agents": after("existing-etcd", 1),
-    "backtest": after("auditing", 1),
-    "console": after("publishing", 3),
+    "console": two_members,
     "etcd-recovery": etcd_without_majority,
     "etcd-rejoin": after("existing-etcd", 6),
-    "http-api": after("publishing", 3),
-    "https": two_machines,
+    "sqlite-https": two_machines,
     "operations": after("existing-etcd", 3),
     "rabbitmq": running_rabbitmq,
-    "reacting": after("publishing", 3),
-    "recovery": after("publishing", 3),
+    "backup": one_machine,
     "upgrading": after("existing-etcd", 3),
     "copies": nats_without_a_disk,
     "kafka-controllers": running_controllers,
     "managers": running_brokers(1),
-    "monitoring": after("publishing", 3),
+    "monitoring": two_members,
     "nats": running_nats,
     "placement": one_machine,
-    "sqlite": two_machines,
     "zookeeper": running_zookeeper,
 }
 # The guides whose scenes need KAFKA_HOME.

@@ -9,7 +9,7 @@ from fixtures.built import ROOT
 from guides.scenes import SCENES, WITH_KAFKA, Scene, guide
 
 # The scenes of other guides begin with commands or settings of these.
-BEGINNINGS = ("auditing", "existing-etcd", "nats", "publishing", "zookeeper")
+BEGINNINGS = ("existing-etcd", "nats", "publish", "zookeeper")
 
 
 def of_guide(name: str):

@@ -32,4 +32,4 @@ def test_the_commands_print_what_is_shown(muster, tmp_path):
         terminal.type(f"cd {brokers.folder}")
         for name, tool in TOOLS.items():
             terminal.type(f'kafka-{name}.sh() {{ "$KAFKA_HOME/kafka-tool" {tool} "$@"; }}')
-        Reader({"": terminal}).follow(Page(ROOT / "docs/guides/kafka.md"))
+        Reader({"": terminal}).follow(Page(ROOT / "docs/guides/kafka.md", "Connect Muster to your brokers"))

@@ -1,4 +1,4 @@
-"""Follows the runbook of docs/guides/recovery.md, with a real etcd and a writing client."""
+"""Follows the runbook of docs/guides/backup.md, with a real etcd and a writing client."""
 import os
 import pathlib
 import subprocess
@@ -15,7 +15,7 @@ from kafka_log.brokers import Brokers
 
 pytestmark = [pytest.mark.step("kafka-moving", "kafka"), pytest.mark.kafka]
 
-GUIDE = pathlib.Path(__file__).resolve().parents[3] / "docs/guides/recovery.md"
+GUIDE = pathlib.Path(__file__).resolve().parents[3] / "docs/guides/backup.md"
 
 
 class MovingTests(unittest.TestCase):

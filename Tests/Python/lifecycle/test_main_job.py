@@ -16,7 +16,7 @@ from lifecycle.orders import Orders
 pytestmark = pytest.mark.step("main-job", "quick")
 on_kafka = pytest.mark.step("main-job-kafka", "ci")
 
-GUIDE = Page(ROOT / "docs/guides/members.md")
+GUIDE = Page(ROOT / "docs/guides/publish.md")
 STORY = [("node-up", "n1"), ("node-up", "n2"), ("synced", "n2"), ("node-down", "n2")]
 COMMANDS = ["addMember n1 1", "syncGroup n2 n1", "addMember n2 2", "removeMember n2 3"]
 

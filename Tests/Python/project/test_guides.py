@@ -119,7 +119,7 @@ class LinkTests(unittest.TestCase):
 
     def test_a_missing_file_or_heading_is_found(self):
         manual = ROOT / "docs/README.md"
-        self.assertTrue(is_target("#connect-an-engine", manual))
+        self.assertTrue(is_target("#engines", manual))
         self.assertFalse(is_target("guides/nothing.md", manual))
         self.assertFalse(is_target("concepts.md#nothing", manual))
 

@@ -123,7 +123,7 @@ RabbitMQ and Prometheus are not tried."""),
 Before 3.51.3, except 3.50.7 and 3.44.6, two checkpoints at the same time can damage a file. Muster runs only one. Let
 no other program write to the log."""),
     System("libmicrohttpd", library("libmicrohttpd12", "0.9.75", "1.0.10"), """\
-It serves the console and `--listen`. The [examples for proxies](guides/console.md#behind-a-proxy) run with the nginx
+It serves the console and `--listen`. The [examples for proxies](reference/api.md#behind-a-proxy) run with the nginx
 and the Caddy of Debian 12."""),
     System("GnuTLS", library("libgnutls30", "3.7.9", "3.8.13"), "libmicrohttpd uses it for HTTPS."),
 ]

@@ -15,13 +15,13 @@ from fixtures.patience import PATIENCE, free_ports, wait_for
 from fixtures.scratch import scratch_folder
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-GUIDE = (ROOT / "docs/reference/https-reference.md").read_text()
+GUIDE = "".join((ROOT / "docs" / page).read_text() for page in ("guides/sqlite-https.md", "guides/backup.md", "reference/api.md"))
 STRUCTURED, BATCH = "application/cloudevents+json", "application/cloudevents-batch+json"
 WAIT = ["--timeout", f"{PATIENCE}s"]
 
 
 def script(title: str) -> str:
-    """The commands in a section of the guide."""
+    """The commands in a section of the manual."""
     return re.search(r"(?ms)^```sh\n(.*?)^```", GUIDE.split(f"## {title}")[1])[1]
 
 

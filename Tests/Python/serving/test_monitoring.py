@@ -117,7 +117,7 @@ class RuleTests(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
     def test_the_codes_in_the_alerts_exist(self) -> None:
-        known = set(re.findall(r"(?m)^### (\w+)$", (ROOT / "docs/reference/troubleshooting.md").read_text()))
+        known = set(re.findall(r"(?m)^### (\w+)$", (ROOT / "docs/reference/findings.md").read_text()))
         named = re.findall(r'(?:muster help |code=~?")([a-z][\w|]+)', RULES.read_text())
         self.assertTrue(named)
         self.assertLessEqual({code for each in named for code in each.split("|")}, known)

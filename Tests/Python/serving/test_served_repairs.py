@@ -48,7 +48,7 @@ class RepairTests(unittest.TestCase):
         for above in folder.parents:
             if not above.stat().st_mode & stat.S_IXOTH and above.name.startswith("muster-test-"):
                 above.chmod(above.stat().st_mode | stat.S_IXOTH)
-        recipe = script("Outages").replace("/var/lib/muster", str(folder)).replace("/var/backups/muster.backup", str(folder / "muster.backup"))
+        recipe = script("Restore under systemd").replace("/var/lib/muster", str(folder)).replace("/var/backups/muster.backup", str(folder / "muster.backup"))
         recipe = recipe.replace("-o muster -g muster", "-o nobody -g nogroup").replace("--reuid muster --regid muster", "--reuid nobody --regid nogroup")
         done = subprocess.run(["sh", "-c", recipe], env={"PATH": f"{programs}:/usr/bin:/bin"}, capture_output=True, text=True, timeout=PATIENCE,
                               check=False)

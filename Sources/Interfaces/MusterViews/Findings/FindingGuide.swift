@@ -1,6 +1,6 @@
 package import MusterFindings
 
-/// What a kind of finding means. `muster help CODE` and `docs/reference/troubleshooting.md` are made from
+/// What a kind of finding means. `muster help CODE` and `docs/reference/findings.md` are made from
 /// these entries.
 package struct FindingGuide: Sendable {
     package let meaning: String

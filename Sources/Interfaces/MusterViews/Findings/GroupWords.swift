@@ -200,7 +200,7 @@ struct GroupWords {
     private var recoveryPage: String {
         group.text == "etcd"
             ? "docs/engines/etcd-reference.md#recover-from-a-lost-majority"
-            : "docs/reference/operations-reference.md#a-lost-majority"
+            : "docs/guides/operate.md#a-lost-majority"
     }
 
     /// Of several running voters, Muster names none: without a leader it cannot tell which has the newest data.

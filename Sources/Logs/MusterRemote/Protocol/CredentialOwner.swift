@@ -8,7 +8,7 @@ package struct CredentialOwner: Hashable, Sendable, CustomStringConvertible {
     /// Nil for a reader or an operator.
     package private(set) var cluster: ClusterID?
 
-    /// What somebody may do. docs/reference/https-reference.md has the table.
+    /// What somebody may do. docs/reference/api.md has the table.
     package enum Role: String, CaseIterable, Sendable {
         case node, observer, reader, `operator`, machine
 
