@@ -18,7 +18,7 @@ REWRITES = os.environ.get("MUSTER_REWRITE") == "1"
 QUERY = re.compile(r"(kubectl exec \S+ -- )?muster (status|nodes?|groups|why|removals|placement|managers|topics commands)\b|kubectl get |cat [^<>]*$")
 QUERY_SECONDS = 10 if REWRITES else 60
 # The manual leaves out the notes that say how fresh an answer is, and how far a slow command has come.
-NOTES = re.compile(r"read (just now|\d.* ago)|.* \d+ done, \d+/s")
+NOTES = re.compile(r"read (just now|\d.* ago)|the \w+ covers the time from its first decision|.* \d+ done, \d+/s")
 
 
 class Terminal:
