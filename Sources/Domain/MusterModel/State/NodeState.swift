@@ -3,7 +3,8 @@
 package struct NodeState: Hashable, Sendable {
     @usableFromInline var fields: CopyOnWrite<Fields>
 
-    /// Each field has a property in `NodeState+Fields`.
+    /// Each field has a property in `NodeState+Fields`. Flags stand together, because a single flag
+    /// between larger fields takes eight bytes.
     @usableFromInline
     struct Fields: Hashable, Sendable {
         @usableFromInline var identity: NodeIdentity
@@ -33,6 +34,13 @@ package struct NodeState: Hashable, Sendable {
         @usableFromInline var stopAnnounced = false
         /// Whether its current start has asked to leave.
         @usableFromInline var leaving = false
+        /// Whether it was a member of a group that is deleted, and has not been removed since (rule 2.10).
+        var wasInDeletedGroup = false
+        /// Whether a person cancelled its removal. No other removal is planned until it was heard
+        /// again.
+        var staysByRequest = false
+        /// Whether it belongs to a cluster that places replicas, even if it has none.
+        @usableFromInline var isAdmitted = false
         /// The holds that allow no stop. None has an effect after its end.
         var ordinaryHolds = Claims()
         /// Nil if it has none.
@@ -44,8 +52,6 @@ package struct NodeState: Hashable, Sendable {
         @Boxed var lastCopies: LastCopies?
         /// Nil if no command has corrected its address.
         @Boxed var addressCorrection: AddressCorrection?
-        /// Whether it was a member of a group that is deleted, and has not been removed since (rule 2.10).
-        var wasInDeletedGroup = false
         /// The groups in which a majority has contradicted its reports (rule 2.11).
         var overruledIn: [GroupID] = []
         /// The end of the last overruling. What it has claimed until then stays without effect. Nil if there was none.
@@ -66,11 +72,6 @@ package struct NodeState: Hashable, Sendable {
         var notes: [NotedMatch] = []
         /// Groups from which it was removed by hand, in order. Automation does not add it again.
         var removedFrom: [GroupID] = []
-        /// Whether a person cancelled its removal. No other removal is planned until it was heard
-        /// again.
-        var staysByRequest = false
-        /// Whether it belongs to a cluster that places replicas, even if it has none.
-        @usableFromInline var isAdmitted = false
         /// Since when its replicas move to other nodes by request; nil if they do not.
         var drained: Timestamp?
         var sync = SortedMap<GroupID, SyncStatus>()
