@@ -22,8 +22,11 @@ struct ExaminedCluster {
         verdicts = ClusterVerdicts(state, evidence, at: healthTime)
         inspection = state.inspection(evidence: evidence, at: healthTime)
         adviceIndex = AdviceIndex(state.problemAdvice(evidence: evidence, at: now, verdicts))
-        for group in state.groups.keys {
-            _ = health.append(group, inspection.health(of: group))
+        let (calmGroups, assess) = (CalmGroups(state, evidence, at: healthTime), inspection.health)
+        for (group, recorded) in state.groups {
+            let calm = calmGroups.health(of: group, recorded)
+            assert(calm == nil || calm == assess(group), "\(group) is not calm")
+            _ = health.append(group, calm ?? assess(group))
         }
         for (node, nodeState) in state.nodes where !state.hasMemberList {
             _ = assessments.append(node, inspection.assessment(of: nodeState))

@@ -182,13 +182,15 @@ struct ClusterInvariants {
         violations.expect(state.desired >= 1, "\(group) is meant to have no voter")
     }
 
-    private func check(_ trail: Trail, of what: String, _ violations: inout InvariantViolations) {
+    private func check(
+        _ trail: Trail, of what: @autoclosure () -> String, _ violations: inout InvariantViolations
+    ) {
         let count = trail.sequences.count
-        violations.expect(count <= Trail.countMax, "the trail of \(what) has \(count) places")
-        violations.expectSortedAndUnique(trail.sequences, "trail of \(what)")
+        violations.expect(count <= Trail.countMax, "the trail of \(what()) has \(count) places")
+        violations.expectSortedAndUnique(trail.sequences, "trail of \(what())")
         if let last = trail.sequences.last {
             violations.expect(
-                last <= cluster.head.sequence, "the trail of \(what) goes past the head")
+                last <= cluster.head.sequence, "the trail of \(what()) goes past the head")
         }
     }
 }
