@@ -36,10 +36,7 @@ package struct ClusterMetrics: Sendable {
             guard let state else { return }
             if state.isPlaced {
                 counts["moves", default: 0] += Double(state.moves.count)
-                counts["short", default: 0] += Double(
-                    state.groups.values.count {
-                        $0.configuration != nil && $0.voters.count < state.replicas(of: $0)
-                    })
+                counts["short", default: 0] += Double(state.groupsWithTooFewVoters.count)
             }
             for (id, node) in state.nodes {
                 add(id, node, state, isHeld: node.isHeld(at: max(now, state.at)))

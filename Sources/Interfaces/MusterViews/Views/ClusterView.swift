@@ -226,11 +226,7 @@ package struct ClusterHealth: ResultObject {
         !problems.contains { [.noManager, .decisionsLate].contains($0.symptom.code) }
     }
 
-    private var degraded: [GroupID] {
-        state.groups.filter {
-            $0.value.configuration != nil && $0.value.voters.count < state.votersWanted(in: $0.key)
-        }.map(\.key)
-    }
+    private var degraded: [GroupID] { state.groupsWithTooFewVoters }
 
     package var word: Word {
         if problems.contains(where: \.isLoss) { return .lost }

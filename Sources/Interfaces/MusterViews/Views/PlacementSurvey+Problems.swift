@@ -15,6 +15,7 @@ extension PlacementSurvey {
     /// The problems of groups without a move, in the order of the groups.
     package var problems: [PlacementProblem] {
         guard state.isPlaced else { return [] }
+        if isEveryGroupInPlace { return [] }
         let balance = balanceObstacle ?? Self.due
         return state.groups.compactMap { group, known in
             problem(of: group, known, balance).map { kind, sentence in
@@ -23,6 +24,15 @@ extension PlacementSurvey {
                     wanted: state.replicas(of: known), sentence: sentence)
             }
         }
+    }
+
+    /// Whether the nodes and the index of the groups show that no group has a problem.
+    private var isEveryGroupInPlace: Bool {
+        zoneNames.count < 2 && state.allGroupsHaveTargetSize
+            && placement.hosts.allSatisfy { node, host in
+                !state.isInAnyGroup(node)
+                    || host.mayKeepReplicas && !state.isListedWithOtherDisk(node, than: host.store)
+            }
     }
 
     /// - Parameter balance: why no move for balance starts.
@@ -56,9 +66,10 @@ extension PlacementSurvey {
     private func crowding(
         _ group: GroupState, _ balance: String
     ) -> (PlacementProblem.Kind, String)? {
+        if zoneNames.count < 2 { return nil }
         let voters = group.voters
         let zones = Set(voters.map { placement.hosts[$0]?.zone ?? "" })
-        if zoneNames.count < 2 || zones.count == voters.count { return nil }
+        if zones.count == voters.count { return nil }
         let stops = state.zoneCriticalForQuorum(of: voters).map {
             "it stops if the zone \($0) fails"
         }

@@ -56,6 +56,7 @@ package struct PlacementSurvey {
 
     /// The zones by name; empty if no node has one.
     package var zones: [ZoneView] {
+        if zoneNames.allSatisfy(\.isEmpty) { return [] }
         var crowded: [String: Int] = [:]
         for group in state.groups.values {
             if let zone = state.zoneCriticalForQuorum(of: group.voters) {

@@ -16,20 +16,12 @@ struct Repairs: ComponentWithAllocator {
     /// fewest failures. Groups whose moves have failed come last, so that one faulty group cannot
     /// block the target nodes.
     func plan(atMost limit: Int, for initiator: MovePlanning.Initiator) -> MovePlanning.Plan {
-        let (mayHaveMisplacedMember, defaultReplicas) = (
-            misplacedMemberFlagsByGroup, cluster.replicas
-        )
         let groups = groups
-        func needsRepair(_ state: borrowing GroupState, _ index: Int) -> Bool {
-            let wanted = state.ownReplicas == nil ? defaultReplicas : cluster.replicas(of: state)
-            if !mayHaveMisplacedMember[index] && state.hasExactly(voters: wanted) { return false }
-            return state.move == nil && !state.isFullyReplicated(with: wanted, placement)
+        let due = positionsOfSuspectGroups.filter { index in
+            groups.look(at: index) {
+                $0.move == nil && !$0.isFullyReplicated(with: cluster.replicas(of: $0), placement)
+            }
         }
-        let candidates =
-            allGroupsHaveTargetSize
-            ? mayHaveMisplacedMember.indices.filter { mayHaveMisplacedMember[$0] }
-            : Array(mayHaveMisplacedMember.indices)
-        let due = candidates.filter { index in groups.look(at: index) { needsRepair($0, index) } }
         let ranked = due.map { index in
             groups.look(at: index) {
                 let failures = failedTargets(of: $0).isEmpty ? 0 : $0.repetition?.count ?? 0
@@ -123,29 +115,40 @@ struct Repairs: ComponentWithAllocator {
         return repair
     }
 
-    /// Whether `GroupIndex` shows that each group without a move has its target number of voters,
-    /// and no learner. False if the index cannot tell.
-    private var allGroupsHaveTargetSize: Bool {
-        guard cluster.index.isKept, situation.hasPolicy else { return false }
-        return cluster.index.sizes.keys.allSatisfy { size in
-            let asked = size.ownReplicas.map { min($0, policy.votersMax) } ?? policy.replicas
-            let dependsOnNodes = size.isAtMost && asked > policy.replicas
-            return size.voters == asked && size.learners == 0 && !dependsOnNodes
+    /// The positions of the groups that may need a repair. The search starts from the few nodes
+    /// that leave or have lost a disk, which is cheaper than checking every group.
+    private var positionsOfSuspectGroups: [Int] {
+        let groups = groups
+        guard cluster.index.isKept else { return Array(0..<groups.count) }
+        var suspects = SortedMap<Int, Bool>()
+        for node in nodesThatMayLoseReplicas {
+            for position in cluster.groups(of: node).compactMap(groups.place(holding:)) {
+                suspects[position] = true
+            }
+        }
+        if cluster.allGroupsHaveTargetSize { return suspects.keys }
+        let defaultReplicas = cluster.replicas
+        return (0..<groups.count).filter { position in
+            let hasTargetSize = groups.look(at: position) {
+                $0.hasExactly(
+                    voters: $0.ownReplicas == nil ? defaultReplicas : cluster.replicas(of: $0))
+            }
+            return !hasTargetSize || suspects.place(holding: position) != nil
         }
     }
 
-    /// For each group, whether it may have a member on a leaving node or on a lost disk. The search
-    /// starts from those few nodes, which is cheaper than checking every group.
-    private var misplacedMemberFlagsByGroup: [Bool] {
-        var marks = Array(repeating: !cluster.index.isKept, count: groups.count)
-        guard cluster.index.isKept else { return marks }
-        for (node, host) in placement.hosts
-        where !host.mayKeepReplicas || cluster.isListedWithOtherDisk(node, than: host.store) {
-            for position in cluster.groups(of: node).compactMap(groups.place(holding:)) {
-                marks[position] = true
-            }
+    /// The nodes that may keep no replica, that have lost a disk, or that have a change. This does not
+    /// use `placement`, which is expensive and only needed if a group lacks its move.
+    private var nodesThatMayLoseReplicas: [NodeID] {
+        let cluster = cluster
+        var found = changes.keys
+        for (node, nodeState) in nodes
+        where !cluster.keepsReplicas(node, nodeState)
+            || cluster.isListedWithOtherDisk(node, than: nodeState.identity.store)
+        {
+            found.append(node)
         }
-        return marks
+        return found
     }
 
     /// The nodes that have recently failed to take this group's replica.

@@ -90,8 +90,23 @@ extension ClusterState {
     /// The number of voters that a group should have: its target size, but at least the policy's
     /// minimum.
     package func votersWanted(in group: GroupID) -> Int {
-        if isPlaced { return replicas(of: group) }
-        return max(Int(groups[group]?.desired ?? 0), Int(policy?.votersMin ?? 0))
+        votersWanted(by: groups[group] ?? GroupState())
+    }
+
+    private func votersWanted(by group: GroupState) -> Int {
+        isPlaced ? replicas(of: group) : max(Int(group.desired), Int(policy?.votersMin ?? 0))
+    }
+
+    /// The groups whose members are known, and that have fewer voters than they should, in order.
+    package var groupsWithTooFewVoters: [GroupID] {
+        if isPlaced && allGroupsHaveTargetSize {
+            return index.moving.keys.filter { groups[$0].map(hasTooFewVoters) ?? false }
+        }
+        return groups.filter { hasTooFewVoters($0.value) }.map(\.key)
+    }
+
+    private func hasTooFewVoters(_ group: GroupState) -> Bool {
+        group.configuration != nil && group.voters.count < votersWanted(by: group)
     }
 
     /// The minimum size of a group (rule 4.3).

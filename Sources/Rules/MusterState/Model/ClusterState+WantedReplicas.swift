@@ -38,6 +38,17 @@ extension ClusterState {
         groups.look(group) { replicas(of: $0) } ?? replicas
     }
 
+    /// Whether `GroupIndex` shows that each group without a move has its wanted number of replicas,
+    /// and no learner. False if the index cannot tell.
+    package var allGroupsHaveTargetSize: Bool {
+        guard index.isKept, let policy else { return false }
+        return index.sizes.keys.allSatisfy { size in
+            let asked = size.ownReplicas.map { min($0, policy.votersMax) } ?? policy.replicas
+            let dependsOnNodes = size.isAtMost && asked > policy.replicas
+            return size.voters == asked && size.learners == 0 && !dependsOnNodes
+        }
+    }
+
     /// Whether the node may keep its replicas: it has the role of voter, has lost no log entries,
     /// and is not leaving, drained or removed.
     package func keepsReplicas(_ node: NodeID, _ nodeState: NodeState) -> Bool {
