@@ -74,6 +74,7 @@ struct Decider: ComponentWithAllocator {
     /// has any.
     func decideWakeUp(_ subject: Subject) -> [Event] {
         if let list = ListRules(situation) { return list.events(for: subject) }
+        if case .seats(let group) = subject, hasOnlyQueuedMove(group) { return [] }
         var events: [Event] = []
         evaluate(subject) { _, verdict in
             events = VerdictRecorder(situation).events(for: verdict)
@@ -83,6 +84,16 @@ struct Decider: ComponentWithAllocator {
         // manager evaluates no other subject until the migration is recorded.
         if subject == .liveness, let migrationEvent { return [migrationEvent] + events }
         return prependingMigrationEvent(events)
+    }
+
+    /// Whether all work of the group waits for a copy slot. Such a wait is neither recorded nor timed,
+    /// so only `muster status` needs its details.
+    private func hasOnlyQueuedMove(_ group: GroupID) -> Bool {
+        guard let state = groups[group], state.disputed == nil, let move = state.move else {
+            return false
+        }
+        return ReplicaMove(allocator, move, in: group).waitsOnlyForCopySlot
+            && seats.of(group).allSatisfy { $0.owner == .move(group) }
     }
 
     private func prependingMigrationEvent(_ events: [Event]) -> [Event] {

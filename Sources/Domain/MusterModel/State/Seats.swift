@@ -27,9 +27,10 @@ package struct Seats: Hashable, Sendable {
     package func of(_ group: GroupID?) -> ArraySlice<Seat> { all[places(of: group)] }
 
     private func places(of group: GroupID?) -> Range<Int> {
+        let seats = all.span
         let start = first(notBefore: nil, group)
         var end = start
-        while end < all.count && all[end].group == group { end += 1 }
+        while end < seats.count && seats[end].group == group { end += 1 }
         return start..<end
     }
 
@@ -77,15 +78,16 @@ package struct Seats: Hashable, Sendable {
 
     /// - Parameter node: nil: before all nodes.
     private func first(notBefore node: NodeID?, _ group: GroupID?) -> Int {
-        var (low, high) = (0, all.count)
+        let seats = all.span
+        var (low, high) = (0, seats.count)
         while low < high {
             let middle = (low + high) / 2
             let isBefore =
-                switch (all[middle].group, group) {
+                switch (seats[middle].group, group) {
                 case (let here?, let wanted?) where here != wanted: here < wanted
                 case (nil, _?): true
                 case (_?, nil): false
-                case (_?, _?), (nil, nil): node.map { all[middle].node < $0 } ?? false
+                case (_?, _?), (nil, nil): if let node { seats[middle].node < node } else { false }
                 }
             if isBefore { low = middle + 1 } else { high = middle }
         }

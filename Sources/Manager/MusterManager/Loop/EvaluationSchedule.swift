@@ -26,9 +26,9 @@ package struct EvaluationSchedule: Sendable {
     var unreadEvidence: Position?
     private var request = Scope.nothing
     private var isPostponed = false
-    /// The hash of a state in which no subject depends on reports about groups; nil if none is
-    /// known.
-    private var headWithIdleGroups: Hash?
+    /// The groups with work in one state, if no node and no request has any. Nil if no such state is
+    /// known. Reports about the other groups need no evaluation, and no report needs a look at the nodes.
+    private var busyGroups: (head: Hash, groups: [GroupID])?
     private var gracePeriod: GracePeriod?
 
     private enum Scope: Sendable {
@@ -53,7 +53,9 @@ package struct EvaluationSchedule: Sendable {
     /// In monotonic time; nil outside a grace period.
     var gracePeriodEnd: Duration? { gracePeriod?.end }
 
-    func areGroupsIdle(at head: Hash) -> Bool { headWithIdleGroups == head }
+    func areGroupsIdle(at head: Hash) -> Bool {
+        busyGroups?.head == head && busyGroups?.groups.isEmpty == true
+    }
 
     /// Makes the next evaluation cover all subjects.
     package mutating func requestFullEvaluation() { request = .everything }
@@ -62,11 +64,12 @@ package struct EvaluationSchedule: Sendable {
 
     /// Requests what a fact can affect in a cluster with a `MemberList`, which has no groups.
     mutating func requestEvaluationOfList() {
-        headWithIdleGroups = nil
+        busyGroups = nil
         if !isRequested { request = .groups([]) }
     }
 
-    mutating func requestEvaluation(ofGroupsIn report: GroupsReport) {
+    /// Requests what a report about these groups can affect.
+    package mutating func requestEvaluation(ofGroupsIn report: GroupsReport) {
         var known: [GroupID] = []
         switch request {
         case .nothing: break
@@ -113,11 +116,14 @@ package struct EvaluationSchedule: Sendable {
         switch scope {
         case .nothing: return []
         case .groups(let groups):
-            return areGroupsIdle(at: state.head.hash)
-                ? [] : state.subjectsToEvaluate(afterReportOf: groups)
+            guard let busyGroups, busyGroups.head == state.head.hash else {
+                return state.subjectsToEvaluate(afterReportOf: groups)
+            }
+            let reported = Set(groups)
+            return busyGroups.groups.filter(reported.contains).map(Subject.seats)
         case .everything:
             let subjects = state.subjectsToEvaluate(afterReportOf: nil)
-            noteWhetherGroupsAreIdle(subjects, in: state)
+            noteBusyGroups(among: subjects, in: state)
             return subjects
         }
     }
@@ -125,12 +131,19 @@ package struct EvaluationSchedule: Sendable {
     /// The subjects to evaluate after decisions with these events have led to the state.
     mutating func followUpSubjects(after events: [Event], in state: ClusterState) -> [Subject] {
         let subjects = state.subjectsToEvaluate(after: events)
-        noteWhetherGroupsAreIdle(subjects, in: state)
+        noteBusyGroups(among: subjects, in: state)
         return subjects
     }
 
-    private mutating func noteWhetherGroupsAreIdle(_ subjects: [Subject], in state: ClusterState) {
-        let areIdle = subjects == [.liveness] || subjects == [.liveness, .placement]
-        headWithIdleGroups = areIdle ? state.head.hash : nil
+    private mutating func noteBusyGroups(among subjects: [Subject], in state: ClusterState) {
+        busyGroups = nil
+        // Only the list of all subjects begins with `liveness`.
+        guard subjects.first == .liveness else { return }
+        var groups: [GroupID] = []
+        for subject in subjects.dropFirst() where subject != .placement {
+            guard case .seats(let group) = subject else { return }
+            groups.append(group)
+        }
+        busyGroups = (state.head.hash, groups)
     }
 }

@@ -73,11 +73,13 @@ struct CopySlots {
     init(_ situation: Situation) {
         let seats = situation.cluster.seats
         let (limit, limitPerNode) = (Int(situation.policy.movesMax), situation.policy.copiesPerNode)
-        var waiting: [ReplicaCopy] = []
-        for copy in seats.all.compactMap({ ReplicaCopy($0, in: situation.cluster) }) {
-            if seats.isCopyWaiting(in: copy.group) {
-                waiting.append(copy)
-            } else {
+        var queuedPositions: [Int] = []
+        let allSeats = seats.all
+        for position in allSeats.indices where allSeats[position].want.isEntry {
+            guard case .move(let group)? = allSeats[position].owner else { continue }
+            if seats.isCopyWaiting(in: group) {
+                queuedPositions.append(position)
+            } else if let copy = ReplicaCopy(allSeats[position], in: situation.cluster) {
                 runningCopies.append(copy)
             }
         }
@@ -97,6 +99,20 @@ struct CopySlots {
             if let position = slotTargets.firstIndex(of: other.targetNode) {
                 slotTargets.remove(at: position)
             }
+        }
+        // Without a free slot, a queued copy matters only if it is more urgent than one that it could
+        // preempt. So a long queue is not ranked while it stands still.
+        if free <= 0 {
+            let leastUrgent = preemptible.last?.urgency ?? .repair
+            queuedPositions.removeAll { position in
+                guard leastUrgent > .repair, let group = allSeats[position].group,
+                    let state = situation.cluster.groups[group], let move = state.move
+                else { return true }
+                return Urgency(of: move, in: state, situation.cluster) >= leastUrgent
+            }
+        }
+        var waiting = queuedPositions.compactMap {
+            ReplicaCopy(allSeats[$0], in: situation.cluster)
         }
         waiting.sort {
             ($0.urgency, $0.toleratedFailures, $0.group) < (

@@ -100,9 +100,12 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
         }) {
             return waitBuilder.waitForSeat(seatChangingMembers)
         }
-        let needsEvaluation =
-            move.why.isBalance || allocator.mayProceedWithMove(group) || hasNodeFailedMeanwhile
-        return needsEvaluation ? nil : waitForCopySlot
+        return waitsOnlyForCopySlot ? waitForCopySlot : nil
+    }
+
+    /// Whether the move is queued, and nothing can end it before it gets its copy slot.
+    package var waitsOnlyForCopySlot: Bool {
+        !move.why.isBalance && !allocator.mayProceedWithMove(group) && !hasNodeFailedMeanwhile
     }
 
     /// Ends a move that an old release was rolling back; nil for all other moves.
