@@ -33,6 +33,21 @@ struct SnapshotScheduleTests {
         #expect(snapshot.recordThatFits(value.count - 1) == nil)
     }
 
+    @Test mutating func `a few large decisions about many groups make a snapshot due`() throws {
+        var state = ComponentSamples.state
+        for number in 0..<100 { state.groups[GroupID(unchecked: "g\(number)")] = GroupState() }
+        state.index = GroupIndex(state.groups)
+        let first = try ComponentSamples.reader(with: state)
+        _ = schedule.makeDueSnapshots(of: 0, first, isStopping: false)
+        state.head = Head(sequence: state.head.sequence.next, hash: ComponentSamples.hash(1))
+        let reader = try ComponentSamples.reader(with: state)
+
+        schedule.noteDecision(of: 0, bytes: 600_000)
+        #expect(schedule.makeDueSnapshots(of: 0, reader, isStopping: false).count == 0)
+        schedule.noteDecision(of: 0, bytes: 600_000)
+        #expect(schedule.makeDueSnapshots(of: 0, reader, isStopping: false).count == 1)
+    }
+
     @Test mutating func `the first snapshot is made again only if it has failed`() throws {
         let reader = try ComponentSamples.reader()
         #expect(schedule.makeDueSnapshots(of: 0, reader, isStopping: false).count == 1)

@@ -307,6 +307,7 @@ extension ManagerLoop {
         pipelines[index].window.add(token: token, hash: hash, extending: head.hash)
         pipelinesByDecisionToken[token] = index
         counts.decided += 1
+        snapshots.noteDecision(of: index, bytes: bytes.count)
         let outgoing = record.outgoing(value: bytes, hash: hash)
         effects.append(
             .append(token: token, NewRecord(outgoing, reader.clusters.span[index].partition)))

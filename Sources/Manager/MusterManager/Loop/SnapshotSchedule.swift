@@ -11,6 +11,9 @@ internal import MusterWire
 /// Example, with an interval of 1,000 records: a cluster with new decisions gets a snapshot after
 /// 1,000 records in its journal partition, and a forgotten cluster at once. An unchanged cluster gets
 /// one after 100,000 records. That limits the reading if a snapshot of another one is lost.
+///
+/// A few decisions about many groups can be larger than the whole state. So a cluster with many
+/// groups also gets a snapshot when its new decisions have a megabyte, and more bytes than its last snapshot.
 package struct SnapshotSchedule: Sendable {
     private let interval: UInt64
     /// The newest snapshot of each cluster, by the cluster's index.
@@ -18,11 +21,15 @@ package struct SnapshotSchedule: Sendable {
     /// Where in the journal the state of a cluster was last too large for a snapshot.
     private var oversizedAt: [Int: Offset] = [:]
 
+    private static let decidedBytesMin = 1 << 20
+
     /// The point in the journal at which a snapshot was made.
     private struct Mark: Sendable {
         let head: Head
         let isForgotten: Bool
         let journalOffset: Offset
+        /// How many bytes of decisions make the next snapshot due.
+        var bytesUntilDue: Int
     }
 
     /// A reader with the snapshots of these clusters may start at this offset.
@@ -30,6 +37,11 @@ package struct SnapshotSchedule: Sendable {
     package typealias Coverage = (journalOffset: Offset, clusters: [ClusterID], unchanged: [UInt8]?)
 
     package init(interval: UInt64) { self.interval = interval }
+
+    /// Counts the record of a decision that this manager has made.
+    package mutating func noteDecision(of index: Int, bytes: Int) {
+        newest[index]?.bytesUntilDue -= bytes
+    }
 
     /// Encodes the snapshots to publish. At a shutdown, every changed cluster is due. The record
     /// is nil if the state is too large for the log.
@@ -51,7 +63,9 @@ package struct SnapshotSchedule: Sendable {
                 let hasChanged = mark.head != reader.clusters.span[index].state.head
                 let isNewlyForgotten =
                     !mark.isForgotten && !reader.clusters.span[index].state.isKept
-                let isUrgent = isNewlyForgotten || isStopping && hasChanged
+                let isOutgrown =
+                    mark.bytesUntilDue <= 0 && reader.clusters.span[index].state.index.isKept
+                let isUrgent = isNewlyForgotten || hasChanged && (isStopping || isOutgrown)
                 // A snapshot costs time for each member, so a long list gets fewer.
                 let members = reader.clusters.span[index].state.memberList?.index.memberCount ?? 0
                 let distance = max(interval * (hasChanged ? 1 : 100), distanceMin, UInt64(members))
@@ -65,7 +79,8 @@ package struct SnapshotSchedule: Sendable {
             let record = snapshot.recordThatFits().map { NewRecord($0, partition) }
             let mark = Mark(
                 head: cluster.state.head, isForgotten: !cluster.state.isKept,
-                journalOffset: position)
+                journalOffset: position,
+                bytesUntilDue: max(Self.decidedBytesMin, record?.bytes ?? 0))
             if record != nil { newest[index] = mark }
             oversizedAt[index] = record == nil ? position : nil
             snapshots.append((index, record))
