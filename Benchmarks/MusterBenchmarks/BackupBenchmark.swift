@@ -1,23 +1,16 @@
 internal import Foundation
-internal import MusterTools
 
 /// The time and the memory of `muster backup`, and of `muster restore` to a new SQLite file.
 struct BackupBenchmark {
     /// Writes the logs, and checks the restored ones.
     let logs: QueryBenchmark
 
-    private struct Cost {
-        let milliseconds: Double
-        /// The most memory at any time.
-        let megabytes: Double
-    }
-
     private struct Costs {
-        let replay: Cost
-        let backup: Cost
-        let restore: Cost
+        let replay: CommandCost
+        let backup: CommandCost
+        let restore: CommandCost
         /// A durable copy of the restored file with `dd`. No restore can write it much faster.
-        let plainCopy: Cost
+        let plainCopy: CommandCost
     }
 
     func benchmark(count: Int) -> Benchmark {
@@ -47,26 +40,15 @@ struct BackupBenchmark {
         let path = try await logs.fill("backup-\(count)", nodes: 100, further: count)
         let (file, restored, copy) = (path + ".backup", path + ".restored", path + ".copy")
         let costs = Costs(
-            replay: try await cost(logs.program, "replay", "--log", "sqlite:\(path)"),
-            backup: try await cost(logs.program, "backup", file, "--log", "sqlite:\(path)"),
-            restore: try await cost(logs.program, "restore", file, "--log", "sqlite:\(restored)"),
-            plainCopy: try await cost("dd", "if=\(restored)", "of=\(copy)", "bs=1M", "conv=fsync"))
+            replay: try await CommandCost(of: logs.program, "replay", "--log", "sqlite:\(path)"),
+            backup: try await CommandCost(
+                of: logs.program, "backup", file, "--log", "sqlite:\(path)"),
+            restore: try await CommandCost(
+                of: logs.program, "restore", file, "--log", "sqlite:\(restored)"),
+            plainCopy: try await CommandCost(
+                of: "dd", "if=\(restored)", "of=\(copy)", "bs=1M", "conv=fsync"))
         _ = try logs.milliseconds(restored, nodes: 100, rounds: 1)
         for large in [path, restored, copy] { try FileManager.default.removeItem(atPath: large) }
         return costs
-    }
-
-    private func cost(_ words: String...) async throws -> Cost {
-        let began = ContinuousClock.now
-        let tool = try Tool(words)
-        var bytes = 0.0
-        while tool.isRunning {
-            bytes = max(bytes, ManagerProcess.residentBytes(of: "\(tool.process)"))
-            try await Task.sleep(for: .milliseconds(20))
-        }
-        guard tool.wait().status == 0 else {
-            throw BenchmarkFailure("\(words) has failed: \(tool.err)")
-        }
-        return Cost(milliseconds: (.now - began) / .milliseconds(1), megabytes: bytes / 1e6)
     }
 }

@@ -67,6 +67,7 @@ package struct BenchmarkRun {
 
     private var onSQLite: [Benchmark] {
         let journal = JournalBenchmark(directory: directory)
+        let logs = QueryBenchmark(directory: directory, program: program)
         return [
             Benchmark("append and read back, 256 in flight", "append and read back, one at a time")
             {
@@ -76,7 +77,8 @@ package struct BenchmarkRun {
             Benchmark(
                 "nodes: 100 of them, cold", "nodes: after # decisions, with a snapshot",
                 "why: after # decisions, with a snapshot", measure: queries),
-            BackupBenchmark(logs: QueryBenchmark(directory: directory, program: program))
+            BackupBenchmark(logs: logs).benchmark(count: 1_000_000 / settings.divisor),
+            MembersReportBenchmark(logs: logs, rounds: min(3, settings.rounds))
                 .benchmark(count: 1_000_000 / settings.divisor),
             LargeClusterBenchmark.benchmark(
                 directory: directory, program: program, divisor: settings.divisor),
@@ -214,22 +216,26 @@ package struct BenchmarkRun {
     }
 
     private func append(_ journal: JournalBenchmark) async throws -> [Figure] {
-        let count = 40_000 / settings.divisor
-        let many = try await journal.decideAppendReadBack(count, window: 256)
-        let bareMany = try journal.bareAppendReadBack(
-            many.bytes, groups: many.groups, name: "many")
-        let single = 400 / settings.divisor
-        let one = try await journal.decideAppendReadBack(single, window: 1)
-        let bareOne = try journal.bareAppendReadBack(
-            one.bytes, groups: one.groups, name: "one")
-        return [
-            Figure(
-                "append and read back, 256 in flight", Double(count) / many.seconds,
-                "decisions/s", baseline: Double(count) / bareMany, wanted: .atLeast(0.7)),
-            Figure(
-                "append and read back, one at a time", one.seconds / Double(single) * 1e6, "µs",
-                baseline: bareOne / Double(single) * 1e6, wanted: .atMost(1.5)),
-        ]
+        func secondsPerDecision(_ total: Int, window: Int) async throws -> (Double, bare: Double) {
+            let count = max(1, total / settings.divisor)
+            let run = try await journal.decideAppendReadBack(count, window: window)
+            let bare = try journal.bareAppendReadBack(run.bytes, groups: run.groups)
+            return (run.seconds / Double(count), bare / Double(count))
+        }
+        let many = try await Figure.median(ofRounds: settings.rounds) {
+            let (own, bare) = try await secondsPerDecision(20_000, window: 256)
+            return Figure(
+                "append and read back, 256 in flight", 1 / own, "decisions/s", baseline: 1 / bare,
+                wanted: .atLeast(0.7))
+        }
+        // The time of a single commit varies most, so it gets more rounds.
+        let single = try await Figure.median(ofRounds: 3 * settings.rounds) {
+            let (own, bare) = try await secondsPerDecision(200, window: 1)
+            return Figure(
+                "append and read back, one at a time", own * 1e6, "µs", baseline: bare * 1e6,
+                wanted: .atMost(1.5))
+        }
+        return [many, single]
     }
 
     private func rebuild(_ journal: JournalBenchmark) async throws -> [Figure] {

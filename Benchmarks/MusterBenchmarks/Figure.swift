@@ -28,6 +28,19 @@ package struct Figure: Sendable {
         self.wanted = wanted
     }
 
+    /// Measures a figure and its baseline in turns, so that a change in the speed of the machine
+    /// affects both.
+    ///
+    /// - Parameter round: measures each of them once.
+    /// - Returns: the round with the median ratio.
+    package static func median(ofRounds count: Int, _ round: () async throws -> Figure) async throws
+        -> Figure
+    {
+        var figures: [Figure] = []
+        for _ in 0..<count { figures.append(try await round()) }
+        return figures.sorted { $0.ratio ?? 0 < $1.ratio ?? 0 }[count / 2]
+    }
+
     /// value / baseline.
     package var ratio: Double? { baseline.map { $0 == 0 ? 0 : value / $0 } }
 

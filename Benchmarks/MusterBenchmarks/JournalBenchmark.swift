@@ -23,8 +23,7 @@ package struct JournalBenchmark {
         let groups = Mutex<[Int]>([])
         var options = SQLiteLog.Options()
         options.onCommit = { count in groups.withLock { $0.append(count) } }
-        let log = try await SQLiteLog.open(
-            path: directory + "/append-\(window).db", options: options)
+        let log = try await SQLiteLog.open(path: unusedPath(), options: options)
         var chain = try await SampleChain(on: log)
         groups.withLock { $0 = [] }
         var journal = JournalReader()
@@ -64,10 +63,8 @@ package struct JournalBenchmark {
     }
 
     /// Writes the same rows with plain SQLite, in the same transactions, and reads them back.
-    package func bareAppendReadBack(
-        _ value: [UInt8], groups: [Int], name: String
-    ) throws -> Double {
-        let bare = try BareSQLite(path: "\(directory)/bare-\(name).db")
+    package func bareAppendReadBack(_ value: [UInt8], groups: [Int]) throws -> Double {
+        let bare = try BareSQLite(path: unusedPath())
         try bare.createTable()
         let seconds = try Stopwatch.seconds {
             try bare.insertAndReadBack(value, groups: groups)
@@ -75,6 +72,8 @@ package struct JournalBenchmark {
         bare.close()
         return seconds
     }
+
+    private func unusedPath() -> String { "\(directory)/append-\(UUID().uuidString).db" }
 
     /// Writes a journal of `count` decisions for the rebuild.
     package func fill(_ count: Int) async throws {

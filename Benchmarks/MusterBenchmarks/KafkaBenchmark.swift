@@ -30,7 +30,6 @@ struct KafkaBenchmark {
             Benchmark("\(takeover), median of #", "\(takeover), longest", measure: self.takeover),
             Benchmark(
                 "Kafka: event to command, p50", "Kafka: event to command, p99", measure: latency),
-            Benchmark("Kafka: sustained decisions, a command for every third", measure: sustained),
             Benchmark("Kafka: processor time of each of two managers, beside one", alias: "sharing")
             {
                 [try await sharing()]
@@ -42,6 +41,8 @@ struct KafkaBenchmark {
         }
         let ofList = MemberListBenchmark(brokers: brokers, program: program, settings: settings)
             .benchmarks
+        let sustained = SustainedBenchmark(brokers: brokers, program: program, settings: settings)
+            .benchmarks
         let withLogin =
             settings.login.map {
                 [
@@ -50,7 +51,7 @@ struct KafkaBenchmark {
                     ).benchmark
                 ]
             } ?? []
-        return all + ofList + withLogin + besideEarlierRelease
+        return all + sustained + ofList + withLogin + besideEarlierRelease
             + (settings.isLong || settings.only != nil ? [long] : [])
     }
 
@@ -247,9 +248,9 @@ struct KafkaBenchmark {
 
     // MARK: Maximum load
 
-    private func sharing(_ partitions: Int32, part: Int = 1) -> SharingBenchmark {
+    private func sharing(_ partitions: Int32) -> SharingBenchmark {
         SharingBenchmark(
-            brokers: brokers, program: program, count: 20_000 / settings.divisor / part,
+            brokers: brokers, program: program, count: 20_000 / settings.divisor,
             partitions: partitions)
     }
 
@@ -258,24 +259,6 @@ struct KafkaBenchmark {
         return Figure(
             "Kafka: processor time of each of two managers, beside one",
             try await sharing(2).decisions(by: 2).worked * 1000, "ms", baseline: one.worked * 1000)
-    }
-
-    private func sustained() async throws -> [Figure] {
-        let count = 20_000 / settings.divisor
-        // Lets the broker compile its code.
-        _ = try await sharing(1, part: 4).decisions(by: 1)
-        let run = try await sharing(1).decisions(by: 1)
-        let services = (0..<count).map { SampleService($0) }
-        let other = try await KafkaField(brokers: brokers, "pipeline")
-        try await other.log.appendAll(count) { [services[$0].joined] }
-        let plain = try bare.pipeline(
-            run.written, from: run.prefix, to: other.prefix, events: count, window: 20_000)
-        await other.log.close()
-        return [
-            Figure(
-                "Kafka: sustained decisions, a command for every third", run.speed, "decisions/s",
-                baseline: Double(plain.count) / plain.seconds)
-        ]
     }
 
     /// The additional delay of a command if this many heartbeats must be read before it.

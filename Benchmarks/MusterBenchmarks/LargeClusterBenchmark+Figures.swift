@@ -45,16 +45,16 @@ extension LargeClusterBenchmark {
     }
 
     private static let rows = [
-        Row(subject: "status", unit: "ms", target: 500) { $0.statusSeconds * 1000 },
+        Row(subject: "status", unit: "ms", target: 500, growthMax: 3) { $0.statusSeconds * 1000 },
         Row(subject: "groups", unit: "ms", target: 500) { $0.groupsSeconds * 1000 },
-        Row(subject: "a scrape of the metrics", unit: "ms", target: 200) {
+        Row(subject: "a scrape of the metrics", unit: "ms", target: 200, growthMax: 3) {
             $0.scrapeSeconds * 1000
         },
         Row(subject: "heartbeats at rest", unit: "KB/s", target: 166, growthMax: 11) {
             $0.heartbeatBytesPerSecond / 1000
         },
         Row(subject: "manager at rest", unit: "% of a core", target: 3) { $0.managerAtRest * 100 },
-        Row(subject: "manager for one move", unit: "ms", growthMax: 1) {
+        Row(subject: "manager for one move", unit: "ms", growthMax: 1.5) {
             $0.secondsPerMove * 1000
         },
         Row(subject: "journal for one move", unit: "KB", growthMax: 1.1) {

@@ -1,6 +1,5 @@
 import MusterLog
 import MusterModel
-import MusterWire
 
 /// One cluster on Kafka whose members follow from events. Nodes join one after the other, each with a copy.
 struct MemberListBenchmark {
@@ -78,16 +77,11 @@ struct MemberListBenchmark {
         let field: KafkaField
         let manager: ManagerProcess
         var commands: KafkaField.Follower
-        var nodeCount: UInt64 = 0
+        var nodeCount = 0
 
         mutating func found(_ cluster: String, members: Int) async throws {
             var journal = try await field.follow(.journal, from: try await field.end(.journal))
-            let request = Request(
-                id: RequestID(unchecked: "first"), principal: Principal(unchecked: "bench"),
-                reason: "",
-                validFor: Request.validityDefault, onlyAt: nil, overrides: [],
-                action: .configure(.choosingMemberList))
-            try await publish(.request(request), cluster)
+            _ = try await field.log.append(SampleList(cluster).configured)
             _ = try await journal.find(Array(cluster.utf8))
             await journal.close()
             _ = try await command(after: .nodeUp, of: newNode(), cluster)
@@ -111,26 +105,19 @@ struct MemberListBenchmark {
             }
         }
 
-        /// The names come in no order, like those of pods.
-        private mutating func newNode() -> NodeID {
+        private mutating func newNode() -> Int {
             nodeCount += 1
-            return NodeID(unchecked: "w-" + Hash.hex(nodeCount &* 0x9E37_79B9_7F4A_7C15).prefix(10))
+            return nodeCount
         }
 
         /// The time from the acknowledged event to its command.
         private mutating func command(
-            after kind: LifecycleEvent.Kind, of node: NodeID, _ cluster: String
+            after kind: LifecycleEvent.Kind, of node: Int, _ cluster: String
         ) async throws -> Duration {
-            try await publish(.fact(.lifecycle(LifecycleEvent(kind, of: node))), cluster)
+            _ = try await field.log.append(SampleList(cluster).event(kind, of: node))
             let began = ContinuousClock.now
             try await commands.take(1)
             return .now - began
-        }
-
-        private func publish(_ content: InputMessage.Content, _ cluster: String) async throws {
-            let origin = EventOrigin(id: "\(nodeCount)", source: "/bench")
-            _ = try await field.log.append(
-                NewRecord(InputMessage(ClusterID(unchecked: cluster), content).outgoing(origin), 0))
         }
     }
 }

@@ -15,16 +15,13 @@ struct ReleasePair {
         rounds = settings.rounds
     }
 
-    /// The medians of the decisions per second that `speed` measures for the two programs.
+    /// Compares the decisions per second that `speed` measures for the two programs.
     func compare(_ name: String, speed: (String) async throws -> Double) async throws -> Figure {
-        var (new, old): ([Double], [Double]) = ([], [])
-        for _ in 0..<rounds {
-            new.append(try await speed(present))
-            old.append(try await speed(earlier))
+        try await Figure.median(ofRounds: rounds) {
+            Figure(
+                name, try await speed(present), "decisions/s", baseline: try await speed(earlier),
+                wanted: .atLeast(0.8))
         }
-        return Figure(
-            name, new.sorted()[rounds / 2], "decisions/s", baseline: old.sorted()[rounds / 2],
-            wanted: .atLeast(0.8))
     }
 
     /// Compares `muster replay` on a log with this number of decisions.

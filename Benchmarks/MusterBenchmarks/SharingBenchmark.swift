@@ -39,73 +39,29 @@ struct SharingBenchmark {
         defer { for manager in managers { manager.stop() } }
         managers.append(try manager(field))
         try await tell { [$0.configured, $0.founded, $0.observed(isSoft: false)] }
-        try await until(field, .journal, Int(partitions) + 3 * count)
+        try await field.until(.journal, has: Int(partitions) + 3 * count)
         if managerCount == 2 {
             managers.append(try manager(field))
             try await managers[1].until("works on partition")
             try await managers[0].until("another manager takes over")
         }
-        let before = try await ends(field, .journal)
-        let starts = try await outputEnds(field)
+        let before = try await field.ends(.journal)
+        let starts = try await field.outputEnds()
         let idle = managers.map(\.processorSeconds)
         try await tell { $0.signs + [$0.joined] }
-        try await until(field, .commands, count)
-        let written = zip(starts, try await outputEnds(field)).map { $0..<$1 }
+        try await field.until(.commands, has: count)
+        let written = zip(starts, try await field.outputEnds()).map { $0..<$1 }
         let worked = zip(managers, idle).map { $0.processorSeconds - $1 }.max() ?? 0
-        let after = try await ends(field, .journal)
-        let seconds = try await self.seconds(field, from: before)
+        let after = try await field.ends(.journal)
+        let seconds = try await field.secondsToLastCommand(fromDecisions: before)
         await field.log.close()
         return Run(
             speed: Double(after.reduce(0, +) - before.reduce(0, +)) / seconds, worked: worked,
             prefix: field.prefix, written: written)
     }
 
-    private func outputEnds(_ field: KafkaField) async throws -> [Offset] {
-        var ends: [Offset] = []
-        for topic in BareKafka.outputs { ends.append(try await field.end(topic)) }
-        return ends
-    }
-
     private func manager(_ field: KafkaField) throws -> ManagerProcess {
         try ManagerProcess(program, log: field.url, partitions: partitions)
-    }
-
-    private func ends(_ field: KafkaField, _ topic: Topic) async throws -> [Int] {
-        var ends: [Int] = []
-        for partition in 0..<partitions {
-            let range = try await field.log.range(of: TopicPartition(topic, partition))
-            ends.append(Int(range.upperBound.value))
-        }
-        return ends
-    }
-
-    private func until(_ field: KafkaField, _ topic: Topic, _ count: Int) async throws {
-        let deadline = ContinuousClock.now + .seconds(120)
-        while try await ends(field, topic).reduce(0, +) < count {
-            guard ContinuousClock.now < deadline else {
-                throw BenchmarkFailure("\(topic.name) did not get \(count) records")
-            }
-            try await ContinuousClock().sleep(for: .milliseconds(50))
-        }
-    }
-
-    /// The seconds from the first decision after these offsets of the journal to the last command.
-    private func seconds(_ field: KafkaField, from before: [Int]) async throws -> Double {
-        var (first, last) = (Int64.max, Int64.min)
-        let commands = try await ends(field, .commands)
-        for partition in 0..<partitions {
-            let index = Int(partition)
-            let begun = Position(
-                TopicPartition(.journal, partition), Offset(UInt64(before[index])))
-            let ended = Position(
-                TopicPartition(.commands, partition), Offset(UInt64(commands[index] - 1)))
-            guard let decision = try await field.log.readOne(begun),
-                let command = try await field.log.readOne(ended)
-            else { throw BenchmarkFailure("partition \(partition) has no decision") }
-            first = min(first, decision.appended.milliseconds)
-            last = max(last, command.appended.milliseconds)
-        }
-        return Double(max(1, last - first)) / 1000
     }
 }
 

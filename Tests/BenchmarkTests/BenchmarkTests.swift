@@ -66,7 +66,7 @@ import Testing
             #expect(many.head == one.head)
             #expect(!many.bytes.isEmpty)
             #expect(many.groups.reduce(0, +) == 200)
-            _ = try journal.bareAppendReadBack(many.bytes, groups: many.groups, name: "x")
+            _ = try journal.bareAppendReadBack(many.bytes, groups: many.groups)
             try await journal.fill(300)
             #expect(try await journal.rebuild().accepted == 300)
             #expect(try journal.bareRead().count == 301)
@@ -97,6 +97,15 @@ import Testing
         #expect(throws: (any Error).self) {
             try BenchmarkRun(BenchmarkSettings(["--only", "speed of light"])).names()
         }
+    }
+
+    @Test func `the round with the median ratio counts, with its own baseline`() async throws {
+        var rounds = [(9.0, 1.0), (20, 10), (6, 2)]
+        let median = try await Figure.median(ofRounds: rounds.count) {
+            let (value, baseline) = rounds.removeFirst()
+            return Figure("x", value, "u", baseline: baseline)
+        }
+        #expect(median.value == 6 && median.baseline == 2)
     }
 
     @Test func `a figure says whether it meets its target, and --divide 0 is refused`() {
