@@ -32,6 +32,12 @@ struct HookLeftoversTests {
         return waitpid(process, &status, WNOHANG) == process
     }
 
+    /// A child that nobody waits for would hang the exit tests of Swift Testing in this process.
+    private func end(_ process: pid_t) {
+        kill(-process, SIGKILL)
+        waitpid(process, nil, 0)
+    }
+
     @Test func `an agent ends remaining hooks of its node, but no server that a hook has started`()
         async throws
     {
@@ -59,7 +65,7 @@ struct HookLeftoversTests {
             let restarted = try leftover(data, action: "addMember", in: .session)
             let neighbour = try leftover(folder.path + "/n11", action: "syncGroup")
             let servers = [server, restarted, copyingServer, ofFinishedCopy]
-            defer { for process in servers + [neighbour] { kill(-process, SIGKILL) } }
+            defer { for process in servers + [neighbour] { end(process) } }
             // Directly after its start, a process does not show its variables yet.
             try await eventually("the processes can be found") {
                 let found = ProcessTable.processes { $0.contains("MUSTER_DATA=" + data) }

@@ -43,6 +43,12 @@ package final class Tool: Sendable {
         withExtendedLifetime(source) {}
     }
 
+    /// A child that nobody waits for would hang the exit tests of Swift Testing in this process.
+    deinit {
+        guard ending.withLock({ $0 == nil }) else { return }
+        Thread.detachNewThread { [process] in waitpid(process, nil, 0) }
+    }
+
     /// Runs a program to its end.
     ///
     /// - Returns: its standard output.
