@@ -72,7 +72,7 @@ struct AnswerTests {
             }
             let why = try await scene.muster("why", "n3")
             let first =
-                /^n3 was removed at 20\S+Z by lia: "broken disk"(; its agent still runs)?\n/
+                /^n3 was removed at 20\S+Z by lia \(claimed by .+\): "broken disk"(; its agent still runs)?\n/
             #expect(why.out.contains(first), "\(why.out)")
             #expect(why.lines.count < 20, "the output is too long: \(why.out)")
             #expect(why.out.contains("n3 was removed from g1"), "\(why.out)")

@@ -57,6 +57,10 @@ struct MembersTests {
             let earlier = try await scene.members("--until", time, "--node", "n2")
             #expect(columns(earlier, "endReason") == [["ticket 7"]])
             let changes = await scene.muster.runInProcess(["log", "--membership", "--node", "n2"])
+            let ends = await scene.muster.runInProcess([
+                "log", "-e", "membershipEnded", "-o", "name",
+            ])
+            #expect(ends.lines.count == 3, "\(ends.out)")
             let events = changes.lines.dropFirst().map { $0.split(separator: " ")[3] }
             #expect(
                 events == [
@@ -89,9 +93,8 @@ struct MembersTests {
                 ["why", "n3"], ["log", "--event", "nodeRemoved"], ["log", "--membership"],
             ] {
                 let text = await scene.muster.runInProcess(words).out
-                #expect(
-                    text.contains(name) && !text.replacing(name, with: "").contains("bob"),
-                    "\(text)")
+                let unmarked = text.replacing("bob (claimed by ", with: "")
+                #expect(unmarked != text && !unmarked.contains("bob"), "\(text)")
             }
             let changes = await scene.muster.runInProcess(["log", "--membership", "--node", "n3"])
             #expect(changes.lines.count == 3, "\(changes.out)")
@@ -115,7 +118,8 @@ struct MembersTests {
                     let run = await scene.muster.runInProcess(words + file)
                     #expect(run.status == 0 && run.out.contains("n2"), "\(words): \(run.err)")
                     #expect(
-                        run.err.contains("is after the end of the \(kind)"), "\(words): \(run.err)")
+                        (run.out + run.err).contains("is after the end of the \(kind)"),
+                        "\(words): \(run.err)")
                 }
                 for words in [
                     ["at", joined], ["members"], ["why", "n2"], ["log"], ["replay"], ["verify"],
@@ -124,11 +128,25 @@ struct MembersTests {
                     #expect(
                         (run.out + run.err).contains("the \(kind) covers the time from"), "\(words)"
                     )
-                    #expect(!run.err.contains("warning"), "\(words): \(run.err)")
+                    #expect(!(run.out + run.err).contains("warning"), "\(words): \(run.err)")
                 }
             }
             let live = await scene.muster.runInProcess(["at", "now"])
-            #expect(live.err.contains("the log covers the time") && !live.err.contains("warning"))
+            #expect(
+                live.err.contains("the log covers all decisions") && !live.err.contains("warning"))
+        }
+    }
+
+    @Test func `a report from a changed copy warns in every row, and ends with 3`() async throws {
+        try await Scene.withList(playStory) { scene in
+            let export = try scene.sqlite("SELECT value FROM records WHERE topic = 'journal'")
+            try scene.write(export.replacing("ticket 7", with: "ticket 8"), to: "forged.txt")
+            let run = try await scene.muster(
+                "members", "--since", "1h", "--file", "forged.txt", "-o", "json")
+            let rows = try #require(try run.json()["members"] as? [[String: String]])
+            let forged = try #require(rows.first { $0["endReason"] == "ticket 8" })
+            #expect(run.status == 3 && forged["coveredUntil"] == forged["to"])
+            #expect(rows.allSatisfy { $0["warning"]?.contains("is broken") == true })
         }
     }
 
@@ -139,7 +157,7 @@ struct MembersTests {
         } then: { scene in
             for (line, status) in [
                 ("members --at 1 --since 1h", 64), ("members --since 1h --until 2h", 64),
-                ("members --at 999", 5), ("members --cluster other", 5),
+                ("members --at 999", 5), ("members --node n9", 5), ("members --cluster other", 5),
                 ("log --membership --event nodeRemoved", 64),
             ] {
                 let run = await scene.muster.runInProcess(

@@ -22,13 +22,14 @@ struct CSVTests {
     }
 
     @Test(arguments: [
-        "=1+1", "+1", "-1", "@SUM(A1)", "'a", "=\u{301}1", "007", "1e5", "3-4", "1.10",
+        "=1+1", "+1", "-1", "@SUM(A1)", "'a", "=\u{301}1", "007", "1e5", "3-4", "1.10", "MAR-1",
+        "TRUE",
     ])
     func `a text that a spreadsheet would run or change gets an apostrophe`(text: String) {
         #expect(csv.lines([["text": .text(text)]]) == "'" + text + "\r\n")
     }
 
-    @Test(arguments: ["n1", "12", "e1", "10.0.0.1", "a=b", "2026-03-01T14:02:50.000Z"])
+    @Test(arguments: ["n1", "12", "e1", "10.0.0.1", "a=b", "C:\\new", "2026-03-01T14:02:50.000Z"])
     func `other texts stay as they are`(text: String) {
         #expect(csv.lines([["text": .text(text)]]) == text + "\r\n")
     }

@@ -26,7 +26,7 @@ import Testing
 
     /// The subject, the script, and parts of the story in their order.
     private static let stories: [(String, String, [String])] = [
-        ("n4", four, ["ann asked for it", "a voter of g1 and g2", "finished joining"]),
+        ("n4", four, ["ann (claimed) asked for it", "a voter of g1 and g2", "finished joining"]),
         (
             "n4", four + "silence n4\nwait 20m",
             ["last heard", "counted as down", "had not reached n4", "removed from g1 and g2"]
@@ -37,7 +37,7 @@ import Testing
         ),
         (
             "n1", placed + "request drain n1\nwait 1m",
-            ["ann began to drain", "from n1 to n4", "removed from g1"]
+            ["ann (claimed) began to drain", "from n1 to n4", "removed from g1"]
         ),
         ("g1", placed + "request move g1 n2 n4\nwait 1m", ["from n2 to n4", "n4 became a voter"]),
         ("g1", placed + "policy placement=observe\nhand add n4 g1\nwait 1m", ["outside of Muster"]),

@@ -12,6 +12,7 @@ enum ForeignCommands {
             "clusters": ["get clusters", "catalog datacenters"],
             "members": ["member", "get members", "peers"],
             "log": ["history", "events", "logs", "get events", "monitor"],
+            "verify": ["audit"],
             "help": ["explain"],
             "add": ["join", "create", "member add"],
             "remove": ["delete", "del", "rm", "leave", "force-leave", "member remove"],

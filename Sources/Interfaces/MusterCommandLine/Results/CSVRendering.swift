@@ -51,8 +51,14 @@ package struct CSVRendering: Sendable {
         case .id(let number), .number(let number), .duration(let number): String(number)
         case .flag(let flag): String(flag)
         case .time(let time): RFC3339.text(milliseconds: time)
-        case .text, .array, .object: keptAsText(EscapedText.escape(words(value)))
+        case .text, .array, .object: keptAsText(withoutControls(words(value)))
         }
+    }
+
+    /// Unlike a table, this leaves backslashes as they are.
+    private static func withoutControls(_ text: String) -> String {
+        text.unicodeScalars.split(separator: "\\", omittingEmptySubsequences: false)
+            .map { EscapedText.escape(String($0)) }.joined(separator: "\\")
     }
 
     /// A list has spaces between its elements, and an object in a list is JSON.
@@ -74,14 +80,20 @@ package struct CSVRendering: Sendable {
         return "=+-@'".unicodeScalars.contains(first) || changesAsValue(text) ? "'" + text : text
     }
 
-    /// Whether a text looks like a number or a date, such as `007`, `1e5` or `3-4`. A plain integer and
-    /// an IP address look the same afterwards.
+    /// Whether a text looks like a number, a date or a truth value, such as `007`, `1e5`, `3-4` or `mar-1`.
+    /// A plain integer and an IP address look the same afterwards.
     private static func changesAsValue(_ text: String) -> Bool {
+        let letters = text.filter(\.isLetter).lowercased()
         let digits = text.count(where: \.isNumber)
-        let isPlainInteger =
-            digits == text.count && digits <= 11 && (text == "0" || text.first != "0")
-        return digits > 0 && !isPlainInteger && text.count { $0 == "." } < 3
-            && text.allSatisfy { $0.isNumber || ".,:/-+%eE ".contains($0) }
-            && text.first?.isLetter == false
+        if digits == 0 { return ["true", "false"].contains(text.lowercased()) }
+        if digits == text.count { return digits > 11 || digits > 1 && text.first == "0" }
+        let isExponent = letters == "e" && text.first?.isLetter == false
+        return (letters.isEmpty || isExponent || months.contains(letters))
+            && text.count(where: { $0 == "." }) < 3
+            && text.allSatisfy { $0.isNumber || $0.isLetter || ".,:/-+% ".contains($0) }
     }
+
+    private static let months = [
+        "jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "sept", "oct", "nov", "dec",
+    ]
 }

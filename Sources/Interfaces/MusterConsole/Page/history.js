@@ -81,6 +81,7 @@ function reasons(why) {
   if (!why) return h('p.empty', null, 'The reasons for this decision are not available.');
   return [
     h('p', null, why.principal ? h('strong', null, why.cause) : why.cause, ' ', h('span.quiet', null, at(why.at))),
+    why.sender && h('p.quiet', null, `sent by ${why.sender}`),
     why.events.map(event => h('div.countdown', null,
       h('p', {class: tone(event.event) === 'bad' ? 'refusal' : null}, h('strong', null, prose(event.sentence))),
       event.rule && h('p.why', null, event.rule), event.outcome && h('p.quiet', null, `outcome: ${event.outcome}`))),

@@ -41,9 +41,11 @@ package struct MemberTransition: Sendable {
     }
 
     /// The kinds of transition, as `muster log` names them.
-    enum Kind: String { case membershipBegan, roleChanged, membershipEnded }
+    package enum Kind: String, CaseIterable {
+        case membershipBegan, roleChanged, membershipEnded
+    }
 
-    var kind: Kind {
+    package var kind: Kind {
         before == nil ? .membershipBegan : after == nil ? .membershipEnded : .roleChanged
     }
 
@@ -56,7 +58,7 @@ package struct MemberTransition: Sendable {
         switch motive.cause {
         case .founder: "it was there from the beginning"
         case .request: "\(motive.author?.name ?? "somebody") asked for it"
-        case .policy: "the policy says so"
+        case .policy: after == nil ? "a rule of Muster decided it" : "the policy lets it join"
         case .replacement: after == nil ? "it was replaced" : "it replaces a member"
         case .silence: "it stayed down"
         case .leave: "it asked to be removed"

@@ -34,11 +34,17 @@ package struct RequestAuthor: Hashable, Sendable {
     }
 
     /// The name for people, such as `ann`, `ann as root`, or `bob (claimed by root on desk)`.
-    package var name: String {
+    package var name: String { name(withMachine: true) }
+
+    /// The same for a narrow column.
+    var shortName: String { name(withMachine: false) }
+
+    private func name(withMachine: Bool) -> String {
         guard let sender else { return isClaimed ? "\(principal) (claimed)" : principal.text }
         let user = sender.sudoUser.map { "\($0) as " } ?? ""
+        let machine = withMachine ? " on \(sender.machine)" : ""
         return isClaimed
-            ? "\(principal) (claimed by \(user)\(sender.account) on \(sender.machine))"
+            ? "\(principal) (claimed by \(user)\(sender.account)\(machine))"
             : user + principal.text
     }
 

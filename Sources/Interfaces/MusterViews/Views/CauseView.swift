@@ -44,8 +44,7 @@ package struct CauseView {
                 author?.origin ?? incoming?.event.authenticated.map { "authenticated as \($0)" }
             kind = position.partition.topic == .requests ? .request : .fact
             node = incoming.flatMap { Self.node(of: $0.message) }
-            let words = incoming.map { [author] in Self.words($0.message, by: author) }
-            sentence = (words ?? "an input") + " (\(position))"
+            sentence = (incoming.map { Self.words($0.message) } ?? "an input") + " (\(position))"
         }
     }
 
@@ -94,12 +93,11 @@ package struct CauseView {
         return message.node
     }
 
-    private static func words(_ message: InputMessage, by author: RequestAuthor?) -> String {
+    private static func words(_ message: InputMessage) -> String {
         switch message.content {
         case .request(let request):
             let reason = request.reason.isEmpty ? "" : ", \"\(request.reason)\""
-            let name = author?.name ?? request.principal.text
-            return "\(name) requests: \(Messages.asked(request.action))\(reason)"
+            return "\(request.principal.text) requests: \(Messages.asked(request.action))\(reason)"
         case .heartbeat(let heartbeat): return "a heartbeat of \(heartbeat.identity.node.text)"
         case .report(let report): return "a report of \(report.observer.node.text)"
         case .fact(let fact): return Messages.sentence(fact)

@@ -14,8 +14,10 @@ package struct LogRow: ResultObject {
     private var transition: MemberTransition?
     private var author: RequestAuthor?
 
-    /// The kinds of event in the journal, and the changes to the journal itself.
-    package static let events = Event.cases.all + Decision.ManagerCause.cases.all
+    /// The kinds of event in the journal, the changes to the journal itself, and those of the membership.
+    package static let events =
+        Event.cases.all + Decision.ManagerCause.cases.all
+        + MemberTransition.Kind.allCases.map(\.rawValue)
 
     private init(
         _ entry: HistoryEntry, _ cause: CauseView, _ event: Event?, _ author: RequestAuthor?
@@ -74,7 +76,7 @@ package struct LogRow: ResultObject {
         .init(
             "requester", "that name, with its sender if it was only claimed", title: "requested by",
             width: 8
-        ) { $0.author?.name ?? $0.principal?.text },
+        ) { $0.author?.shortName ?? $0.principal?.text },
         .init("sentence", "the description of the event", title: "description") { row in
             row.transition?.sentence ?? row.event.map(Messages.sentence) ?? row.cause.sentence
         },

@@ -23,12 +23,14 @@ struct LogFilter {
         numbers = first...(call.number("limit").map { first + UInt64(clamping: $0) - 1 } ?? .max)
         since = call.timestamp("since") ?? .zero
         node = try call.name(option: "node")
-        isOfMembership = call.flag("membership")
         cluster = try call.name(option: CommonOptions.cluster.name)
         until = call.timestamp("until")
         kinds = Set(call.texts("event"))
-        if isOfMembership, !kinds.isEmpty {
-            throw CommandError.usage("--membership and --event cannot be used together")
+        let derived = Set(MemberTransition.Kind.allCases.map(\.rawValue))
+        isOfMembership = call.flag("membership") || !derived.isDisjoint(with: kinds)
+        if isOfMembership, !kinds.isSubset(of: derived) {
+            throw CommandError.usage(
+                "changes of the membership cannot be listed together with other events")
         }
     }
 
@@ -38,7 +40,13 @@ struct LogFilter {
     }
 
     func admits(_ transition: MemberTransition) -> Bool {
-        transition.node == node ?? transition.node
+        transition.node == node ?? transition.node && admits(kind: transition.kind.rawValue)
+    }
+
+    /// Whether the gap reaches into the wanted time. Its decision may lie outside of that time.
+    func admits(_ gap: JournalGap, of entry: HistoryEntry) -> Bool {
+        entry.cluster == cluster ?? entry.cluster && numbers.contains(entry.sequence.value)
+            && gap.until >= since && gap.from <= until ?? gap.from
     }
 
     /// The answer to a request concerns the node of the request.

@@ -18,10 +18,13 @@ struct LogSelection {
     mutating func take(_ entry: HistoryEntry, _ after: ClusterState) {
         guard filter.isOfMembership else { return take(entry) }
         let found = transitions.next(entry, after)
-        guard filter.admits(entry) else { return }
-        rows += found.filter(filter.admits).map { LogRow($0, in: entry, inputs) }
+        if filter.admits(entry) {
+            rows += found.filter(filter.admits).map { LogRow($0, in: entry, inputs) }
+        }
         // Changes of the membership may be missing before such a decision.
-        if JournalGap(recordedBy: entry.decision, after: after.at) != nil {
+        if let gap = JournalGap(recordedBy: entry.decision, after: after.at),
+            filter.admits(gap, of: entry)
+        {
             rows += LogRow.all(of: entry, inputs)
         }
     }

@@ -48,18 +48,23 @@ struct SourcePeriod {
 
     /// Prints the period on standard error.
     func say(_ call: Invocation) {
-        let period: EscapedText =
-            "the \(kind.rawValue) covers the time from its first decision until \(Messages.moment(end))"
-        call.output.note(kind == .log ? "read just now; " + period : period)
+        let end = Messages.moment(end)
+        call.output.note(
+            kind == .log
+                ? "read just now; the log covers all decisions until \(end)"
+                : "the \(kind.rawValue) covers the time from its first decision until \(end)")
     }
 
-    /// Warns if a question is about a time that the source cannot know.
+    /// Nil unless a question is about a time that the source cannot know.
+    func warning(about asked: Timestamp?) -> String? {
+        guard let asked, asked > end else { return nil }
+        return
+            "\(Messages.moment(asked)) is after the end of the \(kind.rawValue), so the answer lacks "
+            + "all changes since \(Messages.moment(end))"
+    }
+
+    /// Prints that warning on standard error.
     func warnIfBeyond(_ asked: Timestamp?, _ call: Invocation) {
-        guard let asked, asked > end else { return }
-        call.output.note(
-            """
-            warning: \(Messages.moment(asked)) is after the end of the \(kind.rawValue); \
-            the answer lacks all changes since \(Messages.moment(end))
-            """)
+        if let warning = warning(about: asked) { call.output.note("warning: \(warning)") }
     }
 }

@@ -16,7 +16,8 @@ enum MembersCommand {
 
             In a Raft cluster, a node is a member while a group has it as a voter or a learner. \
             Where Muster keeps a list of members or places replicas, the role is `member`. The \
-            command reads the whole journal. `muster nodes` is quicker, and shows who is up.
+            command reads the whole journal. It ends with exit code 3 if a cluster cannot be \
+            read to its end. The command `nodes` is quicker, and shows who is up.
             """,
         examples: [
             .init("members", "list the present members"),
@@ -39,7 +40,7 @@ enum MembersCommand {
                 "node", value: "NODE", .listed(by: ["nodes"]), "list only the periods of this node"),
             CommonOptions.copies,
         ],
-        exitCodes: [.altered, .notFound, .notPermitted],
+        exitCodes: [.unhealthy, .altered, .notFound, .notPermitted],
         result: .page(MembersReport.self, rows: "members", name: "node", isOfPast: true)
     ) { call in
         let (since, until) = (call.timestamp("since"), call.timestamp("until"))
@@ -64,9 +65,8 @@ enum MembersCommand {
             if ![.table, .wide].contains(call.output.form) {
                 for sentence in report.sentences { call.output.note("\(sentence)") }
             }
-            source.warnIfBeyond(moment?.time ?? until ?? since, call)
             try call.show(report)
-            return .ok
+            return report.troubles.isEmpty ? .ok : .unhealthy
         }
     }
 
@@ -81,7 +81,8 @@ enum MembersCommand {
     private static func report(
         of span: MembersSpan, _ source: SourcePeriod, _ call: Invocation, _ log: any EventLog
     ) async throws -> MembersReport {
-        var periods = MembershipPeriods(span, of: try call.name(option: "node"))
+        let node: NodeID? = try call.name(option: "node")
+        var periods = MembershipPeriods(span, of: node)
         var gaps: [MembersReport.Gap] = []
         let cluster: ClusterID? = try call.name(option: CommonOptions.cluster.name)
         func noteGap(_ state: ClusterState, _ decision: Decision, _: Offset) {
@@ -93,11 +94,20 @@ enum MembersCommand {
         let query = try await Query.history(call, log, beforeApplying: noteGap) {
             periods.take($0, $1)
         }
+        let states = query.projection.clusters.filter { $0.id == cluster ?? $0.id }
+        if let node, !periods.hasSeenMember, !states.contains(where: { $0.nodes[node] != nil }),
+            !states.contains(where: { $0.forgotten.contains(node) })
+        {
+            throw CommandError(
+                .notFound, "the \(source.kind.rawValue) knows no node \"\(node.text)\"")
+        }
         let troubles = JournalTrouble.all(in: query.projection).filter {
             $0.cluster == cluster ?? $0.cluster
         }
+        let readableUntil = troubles.map { query.decided($0.cluster)?.at ?? .zero }.min()
         return MembersReport(
-            periods: periods.all, source: source, start: periods.firstDecision, gaps: gaps,
-            troubles: troubles)
+            periods: periods.all, source: source.kind, start: periods.firstDecision,
+            end: readableUntil ?? source.end, lateQuestion: source.warning(about: span.latest),
+            gaps: gaps, troubles: troubles)
     }
 }

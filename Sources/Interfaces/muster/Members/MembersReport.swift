@@ -7,9 +7,13 @@ import MusterViews
 /// The result of `muster members`.
 struct MembersReport: ResultObject {
     let periods: [MembershipPeriod]
-    let source: SourcePeriod
+    let source: SourcePeriod.Kind
     /// The time of the first decision; nil if the source has none.
     let start: Timestamp?
+    /// The end of the time for which all its clusters could be read.
+    let end: Timestamp
+    /// The warning that the question reaches beyond the source; nil if it does not.
+    let lateQuestion: String?
     let gaps: [Gap]
     /// The clusters that could not be read to their end.
     let troubles: [JournalTrouble]
@@ -17,20 +21,24 @@ struct MembersReport: ResultObject {
     static let form = ResultForm<MembersReport>([
         .init("members", "the periods, by cluster, node and time", .table(nil, empty: "no members"))
         { report in report.periods.map { Row(period: $0, report: report) } },
-        .init("source", "what was read", .hidden) { $0.source.kind },
+        .init("source", "what was read", .hidden) { $0.source },
         .init("coveredFrom", "the time of its first decision", .hidden) { $0.start },
-        .init("coveredUntil", "the end of the time that it covers", .hidden) { $0.source.end },
+        .init("coveredUntil", "the end of the time that it covers", .hidden) { $0.end },
         .init("gaps", "the times for which the journal may lack decisions", .hidden) { $0.gaps },
         .init("sentences", "what the source covers, and what it lacks", .lines) { $0.sentences },
     ])
 
     var sentences: [String] {
         let period = start.map {
-            "covers the time from \(Messages.moment($0)) until \(Messages.moment(source.end))"
+            "covers the time from \(Messages.moment($0)) until \(Messages.moment(end))"
         }
-        return ["the \(source.kind.rawValue) \(period ?? "has no decision")"]
-            + gaps.map { "warning: in cluster \($0.cluster), \($0.gap.sentence)" }
-            + troubles.map { "warning: \($0.sentence.text)" }
+        return ["the \(source.rawValue) \(period ?? "has no decision")"]
+            + warnings.map { "warning: " + $0 }
+    }
+
+    private var warnings: [String] {
+        let losses: [String] = gaps.map { "in cluster \($0.cluster), \($0.gap.sentence)" }
+        return losses + troubles.map(\.sentence.text) + [lateQuestion].compactMap(\.self)
     }
 
     struct Gap: ResultObject {
@@ -85,9 +93,9 @@ struct MembersReport: ResultObject {
                 $0.report.start
             },
             .init("coveredUntil", "the end of the time that the source covers", .hidden) {
-                $0.report.source.end
+                $0.report.end
             },
-            .init("warning", "why decisions within the period may be missing", .hidden) {
+            .init("warning", "why the row may be wrong or incomplete", .hidden) {
                 $0.warning
             },
         ])
@@ -98,9 +106,10 @@ struct MembersReport: ResultObject {
                 $0.cluster == cluster && $0.gap.until >= period.start.at
                     && $0.gap.from <= end ?? $0.gap.from
             }
-            let troubles = report.troubles.filter { $0.cluster == cluster && end == nil }
-            return (gaps.map(\.gap.sentence) + troubles.map(\.sentence.text))
-                .joined(separator: "; ").unlessEmpty
+            let troubles = report.troubles.filter { $0.cluster == cluster }
+            var warnings = gaps.map(\.gap.sentence) + troubles.map(\.sentence.text)
+            if end == nil, let late = report.lateQuestion { warnings.append(late) }
+            return warnings.joined(separator: "; ").unlessEmpty
         }
     }
 }

@@ -8,6 +8,15 @@ enum MembersSpan {
     /// From one time to another; nil: no limit.
     case times(Timestamp?, Timestamp?)
 
+    /// The latest time that the question names; nil if it names none.
+    var latest: Timestamp? {
+        switch self {
+        case .present, .decision: nil
+        case .moment(let time): time
+        case .times(let since, let until): until ?? since
+        }
+    }
+
     /// A node is a member from the decision that begins its period, and no longer at the one that ends it.
     func overlaps(_ period: MembershipPeriod) -> Bool {
         let (start, end) = (period.start, period.end)

@@ -28,6 +28,8 @@ struct MembershipPeriods {
     private var ended: [MembershipPeriod] = []
     /// The time of the oldest decision; nil before the first one.
     private(set) var firstDecision: Timestamp?
+    /// Whether a node that is asked for has ever been a member.
+    private(set) var hasSeenMember = false
 
     /// - Parameter node: nil: all nodes.
     init(_ span: MembersSpan, of node: NodeID?) {
@@ -41,6 +43,7 @@ struct MembershipPeriods {
         if entry.sequence.value == 1 { firstDecision = min(firstDecision ?? at, at) }
         for transition in transitions.next(entry, state)
         where transition.node == node ?? transition.node {
+            hasSeenMember = true
             let boundary = MembershipPeriod.Boundary(
                 at: at, sequence: entry.sequence, motive: transition.motive)
             if var period = open[cluster]?.removeValue(forKey: transition.node) {
