@@ -60,6 +60,7 @@ struct FitnessTests {
             var copy = world
             let refusal = copy.ask(action)
             #expect(refusal?.code == (fits ? nil : .unfit))
+            #expect(refusal?.settings?.map(\.name) == (fits ? nil : [setting.name]))
             #expect(fits || refusal?.sentence.contains(setting.name) == true)
         }
     }
@@ -79,6 +80,16 @@ struct FitnessTests {
         try report(EngineSetting("quota", .limit(value: 80, atLeast: nil)))
         world.pass(seconds: 2)
         #expect(hasCommandForSpare)
+    }
+
+    @Test mutating func `the recorded refusal follows the setting that is wrong now`() throws {
+        world.state.policy?.joinPolicy = .open
+        try report(Self.smallQuota)
+        world.pass(seconds: 2)
+        try report(EngineSetting("accounts", .names(value: ["b"], contains: [])))
+        world.pass(seconds: 2)
+        let missing = EngineSetting("accounts", .names(value: nil, contains: ["a"]))
+        #expect(world.state.refusalStillInEffect(of: spare)?.settings == [missing])
     }
 
     @Test mutating func `a late report stops a join until a request overrides it`() throws {

@@ -33,6 +33,8 @@ extension Sample {
     static let settingsState: ClusterState = {
         var state = inventoryState
         state.nodes[n1]?.settings = settings
+        state.nodes[n1]?.refused = .unfit(
+            n1, [EngineSetting("quota", .limit(value: 2000, atLeast: 4096))], "3.5.16")
         state.policy = releasePatch.applied(to: Policy())
         return state
     }()

@@ -12,9 +12,6 @@ package import MusterVerdicts
 package struct NewcomerFitness: RuleComponent {
     package let situation: Situation
 
-    /// So many missing names are shown.
-    private static let namesMax = 10
-
     package init(_ situation: Situation) { self.situation = situation }
 
     /// The refusal that names each harmful difference; nil if there is none, or if the node is a member already.
@@ -31,26 +28,26 @@ package struct NewcomerFitness: RuleComponent {
         let differences = newcomer.settings.compactMap { own in
             difference(of: own, from: ofMembers.filter { $0.name == own.name }.map(\.relation))
         }
-        return differences.isEmpty ? nil : .unfit(node, differences.joined(separator: "; "))
+        return differences.isEmpty ? nil : .unfit(node, differences, policy.releaseMin)
     }
 
+    /// The setting with the demand that it misses; nil if it fits.
     private func difference(of own: EngineSetting, from demands: [EngineSetting.Relation])
-        -> String?
+        -> EngineSetting?
     {
         switch own.relation {
         case .limit(let value?, _):
             var needed: UInt64 = 0
             for case .limit(_, let least?) in demands { needed = max(needed, least) }
-            return value < needed
-                ? "its \(own.name) is \(value), and the members need at least \(needed)" : nil
+            if value >= needed { return nil }
+            return EngineSetting(own.name, .limit(value: value, atLeast: needed))
         case .release(let value?, _):
-            for case .release(_, let least?) in demands where Self.isOlder(value, than: least) {
-                return "its \(own.name) is \(value), and the members need at least \(least)"
+            var needed: [String] = []
+            for case .release(_, let least?) in demands { needed.append(least) }
+            if own.name == EngineSetting.releaseName { needed.append(policy.releaseMin) }
+            return needed.first { Self.isOlder(value, than: $0) }.map {
+                EngineSetting(own.name, .release(value: value, atLeast: $0))
             }
-            guard own.name == EngineSetting.releaseName,
-                Self.isOlder(value, than: policy.releaseMin)
-            else { return nil }
-            return "its release is \(value), and the policy's release-min is \(policy.releaseMin)"
         case .names(let value?, _):
             var missing = SortedMap<String, Bool>()
             for case .names(_, let needed) in demands {
@@ -58,9 +55,9 @@ package struct NewcomerFitness: RuleComponent {
             }
             for name in value { missing[name] = nil }
             if missing.isEmpty { return nil }
-            let shown = missing.keys.prefix(Self.namesMax).joined(separator: ", ")
-            let more = missing.count > Self.namesMax ? " and others" : ""
-            return "its \(own.name) lack \(shown)\(more), which the members use"
+            // One further name tells that there are others.
+            let names = Array(missing.keys.prefix(Refusal.missingNamesShownMax + 1))
+            return EngineSetting(own.name, .names(value: nil, contains: names))
         case .limit, .release, .names: return nil
         }
     }

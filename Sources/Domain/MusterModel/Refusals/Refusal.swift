@@ -16,6 +16,8 @@ package struct Refusal: Hashable, Sendable {
     @Boxed package var said: String?
     /// What else a refused stop would do, as `Harm` words it; nil if nothing.
     @Boxed package var besides: String?
+    /// The settings of a newcomer that do not fit, each with what is demanded of it; nil if none.
+    @Boxed package var settings: [EngineSetting]?
 
     package init(
         _ code: Code, group: GroupID? = nil, nodes: [NodeID] = [], numbers: [Int64] = [],
@@ -30,6 +32,7 @@ package struct Refusal: Hashable, Sendable {
 
     /// Whether the same refusal was reported before. Numbers may differ, except for the end of a
     /// hold or a pause. The text may differ, except for the reason why a server cannot start.
+    /// Unfit settings have to have the same names.
     ///
     /// - Parameter anyGroup: whether the group may differ, too.
     package func hasSameReason(as old: Refusal?, anyGroup: Bool = false) -> Bool {
@@ -37,6 +40,7 @@ package struct Refusal: Hashable, Sendable {
             return false
         }
         if code == .notSeeded { return old.text == text }
+        if code == .unfit { return old.settings?.map(\.name) == settings?.map(\.name) }
         return code != .held && code != .paused || old.numbers == numbers
     }
 

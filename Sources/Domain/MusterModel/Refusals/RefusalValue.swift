@@ -15,11 +15,13 @@ package struct RefusalValues {
     fileprivate var nodes: ArraySlice<NodeID>
     fileprivate var numbers: ArraySlice<Int64>
     fileprivate var text: String
+    fileprivate var settings: ArraySlice<EngineSetting>
 
     init(_ refusal: Refusal) {
         nodes = refusal.nodes[...]
         numbers = refusal.numbers[...]
         text = refusal.text
+        settings = (refusal.settings ?? [])[...]
     }
 }
 
@@ -34,6 +36,21 @@ extension NodeID: RefusalValue {
 
     /// As `RefusalValue` has it.
     package static func isNext(in values: RefusalValues) -> Bool { !values.nodes.isEmpty }
+}
+
+extension EngineSetting: RefusalValue {
+    /// As `RefusalValue` has it.
+    package func write(to refusal: inout Refusal) {
+        refusal.settings = (refusal.settings ?? []) + [self]
+    }
+
+    /// As `RefusalValue` has it.
+    package init(reading values: inout RefusalValues) {
+        self = values.settings.popFirst() ?? Self("setting", .limit(value: nil, atLeast: nil))
+    }
+
+    /// As `RefusalValue` has it.
+    package static func isNext(in values: RefusalValues) -> Bool { !values.settings.isEmpty }
 }
 
 /// All remaining values.

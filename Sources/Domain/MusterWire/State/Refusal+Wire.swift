@@ -13,6 +13,9 @@ extension Refusal: WireObject {
         try field("text", &text, default: "", "Free text, for instance the name of a command.")
         try field("said", &said, since: 5, "What an agent said about the failed command of a move.")
         try field("besides", &besides, since: 6, "What else the refused stop would do, in words.")
+        try field(
+            "settings", &settings, since: 22,
+            "The settings of a newcomer that do not fit, each with the demand that it misses.")
     }
 }
 
