@@ -2,6 +2,7 @@ internal import MusterAdmission
 internal import MusterAllocator
 internal import MusterIntents
 internal import MusterModel
+internal import MusterSafety
 internal import MusterState
 internal import MusterVerdicts
 
@@ -130,9 +131,9 @@ struct ChangeRecovery: ComponentWithAllocator {
     func verdictWhileStalled(_ ownedSeats: [Seat]) -> Verdict? {
         guard case .stalled(let refusal, let retryAt) = change.phase else { return nil }
         if change.kind == .replace && nodeChange.mayHaveLeftAnyGroup,
-            let events = eventsResolvingStalledReplacement(ownedSeats, after: refusal, retryAt)
+            let verdict = verdictResolvingStalledReplacement(ownedSeats, after: refusal, retryAt)
         {
-            return .act(events)
+            return verdict
         }
         // The stop of a server has failed, and that server has become a member again. So it has to leave first.
         if change.kind.isRemoval, ownedSeats.allSatisfy({ $0.group == nil }),
@@ -187,16 +188,19 @@ struct ChangeRecovery: ComponentWithAllocator {
     /// Handles a stalled replacement whose old member has begun to leave its groups. Ends it if the
     /// groups have enough voters, or if the node that should rejoin has left the cluster. Otherwise
     /// continues with another successor or disk. Nil if neither is possible now.
-    private func eventsResolvingStalledReplacement(
+    private func verdictResolvingStalledReplacement(
         _ ownedSeats: [Seat], after refusal: Refusal, _ retryAt: Timestamp
-    )
-        -> NonEmptyEvents?
-    {
+    ) -> Verdict? {
         let hasLeft = change.isInPlace && nodes[node]?.leaving == true && !cluster.isMember(node)
         if hasLeft || groupsHaveEnoughVoters(ownedSeats) {
-            return nodeChange.isOldMemberInAnyGroup
-                ? nodeChange.eventsToEnd(.ended(node, hasLeft ? .nodeLeaves : .enoughVoters))
-                : NonEmptyEvents(nodeChange.eventsRecordingRemoval) ?? nodeChange.eventsToEnd(nil)
+            if nodeChange.isOldMemberInAnyGroup {
+                let cause = Refusal.ended(node, hasLeft ? .nodeLeaves : .enoughVoters)
+                return .act(nodeChange.eventsToEnd(cause))
+            }
+            guard let removal = NonEmptyEvents(nodeChange.eventsRecordingRemoval) else {
+                return .act(nodeChange.eventsToEnd(nil))
+            }
+            return CopyRebuilding(situation).wait(beforeEndOf: change) ?? .act(removal)
         }
         // Wait for the retry time if the leader has rejected the command, because it would reject
         // the command for another successor too.
@@ -206,7 +210,7 @@ struct ChangeRecovery: ComponentWithAllocator {
         {
             // Skip the successor that has just failed, unless it has a new disk.
             if name == change.joiningNode.node && !nodeChange.hasJoiningNodeChangedDisk { continue }
-            if let events = eventsContinuingReplacement(with: name) { return events }
+            if let events = eventsContinuingReplacement(with: name) { return .act(events) }
         }
         return nil
     }

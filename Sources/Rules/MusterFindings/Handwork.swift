@@ -11,6 +11,8 @@ package enum Handwork: Hashable, Sendable {
     case restartLeader(GroupID)
     /// Stop the server of the node, and move its data away.
     case emptyDisk(NodeID)
+    /// Move the copies of protected groups away from the node, with the tools of the engine.
+    case moveCopies(NodeID)
     /// Give the group a majority with the tools of its engine.
     case recover(GroupID)
 }

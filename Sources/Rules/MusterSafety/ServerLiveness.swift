@@ -27,6 +27,12 @@ package struct ServerLiveness: RuleComponent {
                 }
     }
 
+    /// Whether the node is a member of groups, but its agent finds none of them, as on a disk that was set
+    /// back to the time before the node joined.
+    func hasNoServerForItsGroups(_ nodeState: NodeState) -> Bool {
+        nodeState.groups.isEmpty && cluster.isInAnyGroup(nodeState.identity.node)
+    }
+
     /// Whether the node's server is known not to run. Such a server has lost what it kept in
     /// memory, and serves no copy.
     func isDead(_ node: NodeID) -> Bool {

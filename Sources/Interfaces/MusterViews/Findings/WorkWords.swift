@@ -48,7 +48,7 @@ struct WorkWords {
         case .stuck(let work):
             Wording(
                 "\(name(work)) \(trouble(work, WaitWords(state, at: context.snapshot.now, named: context.named)))",
-                handwork(for: work) + context.requests)
+                handwork(for: work) + movesOfCopies + context.requests)
         }
     }
 
@@ -90,10 +90,6 @@ struct WorkWords {
         case (.needsPerson, .replicas)
         where context.symptom.advice.contains { $0.overrides.contains(.belowFloor) }:
             ["start a new node, which can take the replicas"]
-        case (_, .seat(let node, let group))
-        where work.wait?.refusal?.code.isAboutProtectedGroups == true
-            && state.seats[node, group]?.want == .givenUp:
-            ["move these copies away from \(node) with the tools of the engine"]
         case _ where work.wait?.refusal?.code == .copiesPending:
             state.nodesWithLaggingCopies.map { node in
                 Remedy(
@@ -103,6 +99,13 @@ struct WorkWords {
         case _ where context.serverChecks.isEmpty && !context.symptom.failingNodes.isEmpty:
             context.symptom.failingNodes.map(repairOfTarget)
         default: context.serverChecks
+        }
+    }
+
+    private var movesOfCopies: [Remedy] {
+        context.symptom.handwork.compactMap { work -> Remedy? in
+            guard case .moveCopies(let node) = work else { return nil }
+            return "move these copies away from \(node) with the tools of the engine"
         }
     }
 

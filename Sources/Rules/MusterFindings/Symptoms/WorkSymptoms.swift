@@ -161,6 +161,7 @@ struct WorkSymptoms {
         if case .dispute = work.workItem {
             (code, handwork) = (.reportContradicted, groups.map(Handwork.restartLeader))
         }
+        if let node = nodeWithNeededCopies(work) { handwork.append(.moveCopies(node)) }
         let addition = work.wait?.lacksNode == true ? examined.additionOfWaitingNode : []
         return Symptom(
             code, .work(.stuck(work)), isRebalancing(work) ? .notice : .trouble,
@@ -171,6 +172,16 @@ struct WorkSymptoms {
             .asking(for: handwork)
             .blocking(similarWork.map(\.workItem), by: work.wait?.refusal)
             .failing(on: (servers + [failingTarget(of: work)].compactMap(\.self)).distinct)
+    }
+
+    /// The running node that cannot leave a group, because protected groups need its copies; nil if there is none.
+    private func nodeWithNeededCopies(_ work: StuckWork) -> NodeID? {
+        guard case .seat = work.workItem, let refusal = work.wait?.refusal,
+            refusal.code.isAboutProtectedGroups, !Refusal.missesCopy.isReason(of: refusal),
+            let node = refusal.nodes.first, let nodeState = state.nodes[node],
+            nodeState.agent.isHeard, !nodeState.isServerUnobserved, !state.isServerDown(on: node)
+        else { return nil }
+        return node
     }
 
     /// The node on which the start or the copies for this work have failed; nil if there is none.

@@ -113,12 +113,15 @@ package struct CopyRebuilding: RuleComponent {
 
     private func isRunningAndNotLeaving(_ nodeState: NodeState) -> Bool {
         let node = nodeState.identity.node
+        // The newcomer of a failed join stays in its groups as long as its copies are needed.
+        let isAboutToStop =
+            seats[node, nil].map { $0.want == .stopped && !$0.isDone } == true
+            && !cluster.isInAnyGroup(node)
         let leaves =
-            changes[node].map { $0.kind.removesMember && !$0.isInPlace } == true
-            || seats[node, nil].map { $0.want == .stopped && !$0.isDone } == true
+            isAboutToStop || changes[node].map { $0.kind.removesMember && !$0.isInPlace } == true
         let awaitsReplacement = cluster.refusalIfMemberOnOtherDisk(nodeState.identity) != nil
-        let listsNoGroup = nodeState.groups.isEmpty && !cluster.groups(of: node).isEmpty
-        return nodeState.agent.isHeard && !leaves && !awaitsReplacement && !listsNoGroup
+        return nodeState.agent.isHeard && !leaves && !awaitsReplacement
+            && !ServerLiveness(situation).hasNoServerForItsGroups(nodeState)
             && tombstones[nodeState.identity.store] == nil
             && !ServerLiveness(situation).isDead(node)
             && (nodeState.isHeld(at: now) || !ServerLiveness(situation).isUnreachedForLong(node))

@@ -95,10 +95,11 @@ package struct ProtectedCopies: RuleComponent {
     }
 
     /// The protected groups with a copy on the node. Reports about running servers take precedence
-    /// over those about stopped or partly failed servers, which may be outdated.
+    /// over those that an agent cannot renew, because its server is stopped, missing or partly failed.
     package func groups(on node: NodeID) -> [ProtectedGroups] {
         cluster.protectedGroups(on: node) {
-            serverLiveness.isStopped($0) || $0.serverFailure?.extent == .service
+            serverLiveness.isStopped($0) || serverLiveness.hasNoServerForItsGroups($0)
+                || $0.serverFailure?.extent == .service
         }
     }
 

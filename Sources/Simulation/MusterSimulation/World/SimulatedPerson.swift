@@ -50,11 +50,7 @@ struct SimulatedPerson {
         guard hasWaitedLongEnough else { return }
         // While a node is damped, requests may be refused again and again.
         if world.personMemory.actions >= 5 && world.isOneDamped { return }
-        if changeWithOwnTools() || followAdvice(again: false) || endStandstill()
-            || moveStreamsOutOfTheWay()
-        {
-            return
-        }
+        if changeWithOwnTools() || followAdvice(again: false) || endStandstill() { return }
         for work in world.problems.flatMap(\.symptom.handwork) {
             if try carryOut(work) { return }
         }
@@ -169,6 +165,7 @@ struct SimulatedPerson {
             case .checkServer(let node): startServers(of: node)
             case .restartLeader(let group): restartLeader(of: group)
             case .emptyDisk(let node): try emptyDisk(of: node)
+            case .moveCopies(let node): moveStreams(awayFrom: node)
             case .recover(let group): recoverByHand(group)
             }
         if hasActed { world.personMemory.done[work] = world.now }
@@ -293,13 +290,8 @@ struct SimulatedPerson {
         return false
     }
 
-    /// A person moves the streams of a node whose replica cannot move, or be taken back, because of them.
-    private mutating func moveStreamsOutOfTheWay() -> Bool {
-        let blocked = state.seats.of(World.hostGroup).first {
-            ($0.owner == .move(World.hostGroup) || $0.want == .givenUp)
-                && $0.step.blocked?.code.isAboutProtectedGroups == true
-        }
-        guard let node = blocked?.node, world.runningHosts.contains(node) else { return false }
+    private mutating func moveStreams(awayFrom node: NodeID) -> Bool {
+        guard world.runningHosts.contains(node) else { return false }
         var others = SortedMap<NodeID, StoreID>()
         for other in world.runningHosts where other != node { others[other] = world.hosts[other] }
         return world.streams.moveAway(from: node, to: others)

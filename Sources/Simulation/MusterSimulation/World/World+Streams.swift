@@ -103,6 +103,8 @@ extension World {
             break
         default: return
         }
+        // A server may have stopped since the last step of the groups.
+        noteInterruptedReports()
         let judgements = RefillJudge(world: self).judgements(ofFinishedRemoval: node)
         demandOfNewestDecision(judgements, about: .refills)
     }
