@@ -27,10 +27,12 @@ package struct ServerLiveness: RuleComponent {
                 }
     }
 
-    /// Whether the node is a member of groups, but its agent finds none of them, as on a disk that was set
-    /// back to the time before the node joined.
+    /// Whether a member has started without data and has reported no running server since, as on a disk
+    /// that was set back to the time before the node joined.
     func hasNoServerForItsGroups(_ nodeState: NodeState) -> Bool {
-        nodeState.groups.isEmpty && cluster.isInAnyGroup(nodeState.identity.node)
+        let node = nodeState.identity.node
+        guard !nodeState.content.hasData, cluster.isInAnyGroup(node) else { return false }
+        return !cluster.groups(of: node).contains { ObservedGroup(situation, $0).isRunning(node) }
     }
 
     /// Whether the node's server is known not to run. Such a server has lost what it kept in

@@ -160,7 +160,10 @@ struct ProblemAdviceSearch {
             to: "go on without that data if the disk is gone for good")
         advice.riskedGroups =
             LastCopyGuard(adviser.situation, nodeState).formerDisksAtRisk.harms.riskedGroups
-        return adviser.addingOverrideIfNeeded(advice)
+        advice = adviser.addingOverrideIfNeeded(advice)
+        // The request may also clear the present disk, and then has to name the groups that this harms.
+        return adviser.wouldBeAccepted(advice)
+            ? advice : adviser.addingOverride(.protected, in: advice)
     }
 
     /// Advice for a member whose server has changed its address or does not work; empty for any

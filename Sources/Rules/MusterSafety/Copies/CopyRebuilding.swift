@@ -120,8 +120,8 @@ package struct CopyRebuilding: RuleComponent {
         let leaves =
             isAboutToStop || changes[node].map { $0.kind.removesMember && !$0.isInPlace } == true
         let awaitsReplacement = cluster.refusalIfMemberOnOtherDisk(nodeState.identity) != nil
-        return nodeState.agent.isHeard && !leaves && !awaitsReplacement
-            && !ServerLiveness(situation).hasNoServerForItsGroups(nodeState)
+        let listsNoGroup = nodeState.groups.isEmpty && !cluster.groups(of: node).isEmpty
+        return nodeState.agent.isHeard && !leaves && !awaitsReplacement && !listsNoGroup
             && tombstones[nodeState.identity.store] == nil
             && !ServerLiveness(situation).isDead(node)
             && (nodeState.isHeld(at: now) || !ServerLiveness(situation).isUnreachedForLong(node))
