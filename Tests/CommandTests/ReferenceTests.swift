@@ -12,7 +12,7 @@ struct ReferenceTests {
         #expect(Table.program.problems().isEmpty, "\(Table.program.problems())")
     }
 
-    @Test func `docs/reference/commands.md is equal to the output of muster reference`() async throws {
+    @Test func `the page of commands is the output of muster reference`() async throws {
         let file = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
             .deletingLastPathComponent().appending(path: "docs/reference/commands.md")
         let written = try String(contentsOf: file, encoding: .utf8)
