@@ -10,7 +10,7 @@ from lifecycle.orders import Orders
 pytestmark = pytest.mark.step("spreadsheet", "program")
 
 TABLE, OFFICE = (f"{{urn:oasis:names:tc:opendocument:xmlns:{name}:1.0}}" for name in ("table", "office"))
-REASONS = {"007": "=1+1", "1e5": "+2*3", "=A1": "-4", "@n": "@SUM(1;2)", "n5": '=HYPERLINK("x","y")'}
+REASONS = {"007": "=1+1", "1e5": "+2*3", "+A1": "-4", "@n": "@SUM(1;2)", "n5": '=HYPERLINK("x","y")'}
 
 
 def cells_in_libreoffice(report) -> list[tuple[str, str, bool]]:
