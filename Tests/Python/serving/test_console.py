@@ -136,7 +136,8 @@ class StoryTests(PageCase):
             page.open(self.url.split("#")[0] + "#/" + view)
             # The earlier view stays until this one is loaded.
             page.shows(title)
-            page.shows("asked by ann (claimed by ")
+            page.shows("asked by ann")
+            page.shows("ann (claimed by ")
             times = page.run("[...document.querySelectorAll('.feed li > span time')].map(each => each.textContent)")
             self.assertTrue(times)
             for text in times:
