@@ -141,10 +141,26 @@ struct HealthTests {
             return removals.contains("n8")
         }
         #expect(removals.contains(/n8 +silence +frozen\b/) && removals.contains(words))
-        let why = try await scene.muster("why", "n8", "--all").out
-        // On a busy machine, the nodes may be suspected in more than one decision.
-        #expect(why.contains(/also +the same events for (n9|n1[0-2])/), "\(why)")
-        #expect(!why.contains("n9 is suspected"), "\(why)")
+    }
+
+    @Test func `why only names the nodes that fell silent together with a node`() async throws {
+        try await Scene.withManager { scene in
+            try await scene.withHeartbeats([1], without: [], index: nil) {
+                // The last heartbeats of n2 and n3 differ a little. A shorter lease that both have
+                // already missed makes them suspect in one decision.
+                try await ContinuousClock().sleep(for: .seconds(2))
+                try await scene.prepare(
+                    "configure", "--cluster", "orders", "--lease", "2s", "--heartbeat-interval",
+                    "500ms", "--timeout", "10m")
+                var why = ""
+                try await eventually("n2 is suspected") {
+                    why = try await scene.muster("why", "n2", "--all").out
+                    return why.contains("n2 is suspected")
+                }
+                #expect(why.contains(/also +the same events for (n1 )?n3/), "\(why)")
+                #expect(!why.contains("n3 is suspected"), "\(why)")
+            }
+        }
     }
 
     @Test func `wait checks the cluster that its condition names`() async throws {
