@@ -150,7 +150,7 @@ class Servers:
         done = subprocess.run([MUSTER, *words], env=self.environment, capture_output=True, text=True, check=False)
         if code is not None:
             self.assertEqual(done.returncode, code, f"{words}: {done.stdout} {done.stderr}")
-        return done.stdout if "json" in words else done.stdout + done.stderr
+        return done.stdout if {"json", "jsonl"} & set(words) else done.stdout + done.stderr
 
     def start(self, name, words, **variables):
         with open(self.folder / f"{name}.log", "a") as log:
