@@ -30,8 +30,19 @@ struct HealthTests {
         async throws
     {
         let ages = Dictionary(uniqueKeysWithValues: away.map { ($0, 7_200_000) })
-        let view = Scene.event("groupObserved", Scene.report(members, index: index, away: ages))
+        let isConfirmed = away.count * 2 < members.count
+        let report = Scene.report(members, index: index, away: ages)
+            .replacing(#""confirmed":true"#, with: #""confirmed":\#(isConfirmed)"#)
+        let view = Scene.event("groupObserved", report)
         try await scene.publish(members.map { Scene.heartbeat($0) } + [view, view])
+    }
+
+    private func publishState(_ scene: Scene, _ state: String, of nodes: [Int]) async throws {
+        let own = #"{"group":"g1","state":"\#(state)","term":"3"}"#
+        let reports = nodes.map {
+            #"{"cluster":"orders",\#(Scene.identity($0)),"groups":[\#(own)]}"#
+        }
+        try await scene.publish(reports.map { Scene.event("groupObserved", $0) })
     }
 
     @Test func `groups shows the effect of one more failure for each number of spare voters`()
@@ -55,6 +66,7 @@ struct HealthTests {
                     "group g1 has 2 of 3 voters healthy (unhealthy: n2); one more failure stops the "
                         + "group: it needs each of n1 n3"), "\(one.out)")
 
+            try await publishState(scene, "stopped", of: [2, 3])
             try await publishView(scene, [1, 2, 3], index: 7, away: [2, 3])
             try await expect(
                 scene,
@@ -63,6 +75,7 @@ struct HealthTests {
             let lost = try await status(scene)
             #expect(lost.code == 3 && lost.health == "lost", "\(lost.out)")
 
+            try await publishState(scene, "follower", of: [2, 3])
             try await scene.publish([Scene.nodeUp(4), Scene.nodeUp(5)])
             try await publishView(scene, [1, 2, 3, 4, 5], index: 8)
             try await expect(

@@ -32,11 +32,15 @@ struct AssessmentTests {
         }
     }
 
-    @Test(arguments: [(ServerState.follower, GroupHealth.Condition.unknown), (.stopped, .lost)])
+    @Test(arguments: [
+        (ServerState.follower, true, GroupHealth.Condition.unknown), (.follower, false, .unknown),
+        (.stopped, true, .lost), (.stopped, false, .lost),
+    ])
     mutating func `old contacts of a slow agent do not show a lost majority`(
-        others: ServerState, told: GroupHealth.Condition
+        others: ServerState, isConfirmed: Bool, told: GroupHealth.Condition
     ) throws {
         var view = try #require(world.evidence.groups[group]?.view?.view)
+        view.confirmed = isConfirmed
         for place in view.members.indices.dropFirst() {
             view.members[place].contactAge = .seconds(30)
         }
@@ -44,12 +48,25 @@ struct AssessmentTests {
         #expect(inspection.health(of: group).condition == told)
     }
 
-    @Test(arguments: [true, false])
-    mutating func `the last server shows a lost majority unless it follows the silent one`(
-        follows: Bool
+    @Test(arguments: [
+        (ServerState.candidate, false, GroupHealth.Condition.lost, true),
+        (.follower, false, .unknown, true), (.follower, true, .unknown, false),
+    ])
+    mutating func `the last server shows an outage unless it follows the silent one`(
+        state: ServerState, follows: Bool, told: GroupHealth.Condition, isOutage: Bool
     ) throws {
-        try hearOnly((0, .follower, follows ? VotingGroup.name(1) : nil), (2, .stopped, nil))
-        #expect(inspection.health(of: group).condition == (follows ? .unknown : .lost))
+        let silent = VotingGroup.name(1)
+        world.state.nodes[silent]?.liveness = .down
+        try hearOnly((0, state, follows ? silent : nil), (2, .stopped, nil))
+        let health = inspection.health(of: group)
+        #expect(health.condition == told && health.isInOutage == isOutage)
+    }
+
+    @Test mutating func `the reports of an earlier start do not count`() throws {
+        try hearOnly((0, .candidate, nil), (1, .stopped, nil))
+        #expect(inspection.health(of: group).condition == .lost)
+        world.state.nodes[VotingGroup.name(1)]?.identity.start = Incarnation(99)
+        #expect(inspection.health(of: group).condition == .unknown)
     }
 
     @Test(arguments: [MemberRole.voter, .learner])
@@ -71,16 +88,19 @@ struct AssessmentTests {
         #expect(inspection.health(of: group).condition == .unknown)
     }
 
-    @Test(arguments: [
-        (NodeState.Liveness.up, GroupHealth.Condition.unknown), (.suspect, .unknown),
-        (.down, .lost),
-    ])
-    mutating func `one candidate shows a lost majority only if the other agents are gone`(
-        others: NodeState.Liveness, told: GroupHealth.Condition
+    @Test(arguments: [NodeState.Liveness.up, .suspect, .down], [ServerState.candidate, .leader])
+    mutating func `one voter that is cut off shows no lost majority`(
+        others: NodeState.Liveness, state: ServerState
     ) throws {
-        for voter in [1, 2] { world.state.nodes[VotingGroup.name(voter)]?.liveness = others }
-        try hearOnly((0, .candidate, nil))
-        #expect(inspection.health(of: group).condition == told)
+        var view = try #require(world.evidence.groups[group]?.view?.view)
+        view.confirmed = false
+        for voter in [1, 2] {
+            world.state.nodes[VotingGroup.name(voter)]?.liveness = others
+            view.members[voter].contactAge = .seconds(60)
+        }
+        try hearOnly((0, state, nil), view: view)
+        let health = inspection.health(of: group)
+        #expect(health.condition == .unknown && health.isMajoritySilent == (others == .down))
     }
 
     @Test(arguments: [(6, true), (4, false)])

@@ -53,11 +53,6 @@ struct GroupConditionTests {
                 of: VotingGroup.group)
         // A majority has confirmed this leader, so old contacts alone show no loss.
         #expect(health.condition == .unknown)
-        evidence = group.evidence
-        evidence.groups[VotingGroup.group]?.view?.view.confirmed = false
-        health = group.state.inspection(evidence: evidence, at: VotingGroup.now)
-            .health(of: VotingGroup.group)
-        #expect(health.condition == .lost)
     }
 
     @Test(

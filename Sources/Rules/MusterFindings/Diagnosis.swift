@@ -43,7 +43,7 @@ package struct Diagnosis: Sendable {
         symptoms = found
         isHealthUnknown = found.contains { symptom in
             switch symptom.condition {
-            case .group(_, .healthUnknown), .cluster(.noNodeIsUp): true
+            case .group(_, .healthUnknown), .group(_, .silentMajority), .cluster(.noNodeIsUp): true
             default: false
             }
         }

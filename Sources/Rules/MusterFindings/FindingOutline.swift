@@ -28,6 +28,8 @@ package struct FindingOutline: Sendable {
     package enum Risk: Equatable, Sendable {
         /// A group has no majority.
         case majorityLost
+        /// A group works only if its silent voters do.
+        case majoritySilent
         /// The engine refuses writes.
         case writesRefused
         /// These groups work, but one more failure would stop them.
@@ -45,7 +47,15 @@ package struct FindingOutline: Sendable {
     }
 
     /// Whether many agents are silent, and the remaining servers report that they have no majority.
-    package var isConfirmedOutage: Bool { cause.code == .nodesSilent && severity == .loss }
+    package var isConfirmedOutage: Bool { isOutageOfSilentNodes && !isLossUnknown }
+
+    private var isOutageOfSilentNodes: Bool { cause.code == .nodesSilent && severity == .loss }
+
+    /// Whether the finding is an outage only because a majority is silent.
+    private var isLossUnknown: Bool {
+        let losses = ([cause] + effects).filter { $0.severity == .loss }
+        return !losses.isEmpty && !losses.contains(where: \.isKnownLoss)
+    }
 
     /// Whether the cause may have begun before its first sighting.
     package var mayBeOlder: Bool { cause.since == nil && cause.firstSighting != nil }
@@ -76,7 +86,7 @@ package struct FindingOutline: Sendable {
         case .nodeAvoided: ![.memberDown, .serverDown].contains(cause.code)
         case .fragileGroup: !([cause] + effects).contains { $0.code == .tooFewVoters }
         // A group without a majority is not changed anyway.
-        case .removalsSuspended: !isConfirmedOutage
+        case .removalsSuspended: !isOutageOfSilentNodes
         case .removalBlocked where effect.refusal?.code == .frozen: cause.code != .nodesSilent
         // Nobody expects a removal because of a mistake in the settings of an agent.
         case .removalBlocked where effect.refusal?.code == .stillInContact:
@@ -122,7 +132,7 @@ package struct FindingOutline: Sendable {
         // The separate group accepts writes, and that is the danger.
         if case .node(_, .hasDisplacedMajority) = cause.condition { return .ofCause }
         switch severity {
-        case .loss: return .majorityLost
+        case .loss: return isLossUnknown ? .majoritySilent : .majorityLost
         case .writesRefused: return .writesRefused
         case .trouble, .planned, .notice: break
         }

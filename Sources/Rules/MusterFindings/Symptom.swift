@@ -37,7 +37,7 @@ package struct Symptom: Sendable {
 
     /// How serious a symptom is. The worst comes first.
     package enum Severity: Comparable, Sendable {
-        /// A group has no majority.
+        /// A group has no majority, unless silent voters are one.
         case loss
         /// The engine refuses writes, although its groups may have a majority.
         case writesRefused
@@ -85,6 +85,9 @@ package struct Symptom: Sendable {
     ) {
         self.init(code, .node(node, condition), severity, nodes: [node], since: since)
     }
+
+    /// Whether the reports show that a group has no majority.
+    package var isKnownLoss: Bool { severity == .loss && code != .leaderUnknown }
 
     package var isInferred: Bool { if case .inferred = condition { true } else { false } }
 

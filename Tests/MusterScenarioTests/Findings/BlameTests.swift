@@ -18,6 +18,29 @@ import Testing
         #expect(isConcerned(.node(NodeID(unchecked: "n1"))))
     }
 
+    @Test mutating func `a silent majority is an outage, but is not called lost`() throws {
+        try scene.play(["\(IncidentScene.threeVoters)", "silence n2 n3; wait 40s"])
+        let world = scene.world
+        let found = ClusterProblems(of: world.state, world.evidence, now: world.now, isAlone: true)
+        #expect(found.isUnknown && !found.problems.contains(where: \.isLoss))
+        #expect(scene.findings[0].severity == .outage, "\(scene.text)")
+        #expect(scene.findings[0].symptoms.contains { $0.code == .leaderUnknown })
+    }
+
+    @Test(arguments: [true, false])
+    mutating func `a forced recovery is advised only if the majority is known to have failed`(
+        isKnown: Bool
+    ) throws {
+        try scene.play([
+            "\(IncidentScene.threeVoters)", .stopServer(of: "n2"),
+            isKnown ? .stopServer(of: "n3") : "silence n3", "wait 40s",
+        ])
+        let world = scene.world
+        let loss = try #require(
+            ClusterProblems.loss(of: group, in: world.state, world.evidence, now: world.now, nil))
+        #expect(loss.contains("force n1") == isKnown && loss.contains("#a-lost-majority"))
+    }
+
     @Test mutating func `servers that wait for a stopped one are its effect`() throws {
         var waiting = NodeProblem(untyped: .serverDown, "it is still starting")
         waiting.awaited = [NodeID(unchecked: "n3")]

@@ -55,7 +55,8 @@ SITUATIONS = {
     "the quota is used up": (2, [("diskFull", "outage", "noSpace")], {"MusterWritesRefused", "MusterTroubled"}),
     "two of three agents are stopped": (5, [DOWN], {"MusterHealthUnknown", "MusterMemberDown"}),
     "one of three machines returns after a power failure": (
-        4, [LOST, DOWN, ("serverSilent", "problem", "serverSilent")], {"MusterMajorityLost", "MusterMemberDown", "MusterServerDown"}),
+        5, [("leaderUnknown", "outage", ""), DOWN, ("serverSilent", "problem", "serverSilent")],
+        {"MusterMajorityLost", "MusterHealthUnknown", "MusterMemberDown", "MusterServerDown"}),
     "a snapshot was restored on all members": (2, [("wrongServer", "problem", "wrongServer")], {"MusterTroubled", "MusterNodeProblem"}),
     "all certificates have expired": (
         5, [("serverUnobserved", "problem", "certificateInvalid")], {"MusterHealthUnknown", "MusterNodeProblem"}),

@@ -356,7 +356,7 @@ class OperationsTests(unittest.TestCase):
 
             def is_said(others=""):
                 health, problems = self.problems(muster)
-                return health == "lost" and "only 1 of 3 voters are running; missing: e2 e3" in problems[0] and others in "".join(problems[1:])
+                return health == "unknown" and "(e1) have no working leader; missing: e2 e3" in problems[0] and others in "".join(problems[1:])
 
             wait_for("the loss is said", is_said)
             # Half of the members are silent now. That problem must be shown too, and must not replace this one.

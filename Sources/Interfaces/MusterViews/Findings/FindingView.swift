@@ -95,6 +95,8 @@ package struct FindingView: ResultObject {
     private var risk: String? {
         switch outline.risk {
         case .majorityLost: FindingCode.majorityLost.guide.risk
+        case .majoritySilent:
+            "clients cannot write, unless the silent voters work without Muster hearing them"
         case .writesRefused:
             "clients cannot write until the alarm of the engine has ended"
         // The number of voters does not show that a group works now.

@@ -30,6 +30,14 @@ struct GroupWords {
                 waysBack(of: away) + [
                     hasFailedMajority ? recovery(among: running) : guideOnRecovery
                 ], detail: troubles)
+        case .silentMajority(let running, let away):
+            Wording(
+                "may have lost its majority: the voters that report (\(running.spaced)) have no working leader; "
+                    + "missing: \(context.symptom.nodes.spaced)",
+                waysBack(of: away) + [
+                    .guess("if the missing servers run, check their agents and the network"),
+                    guideOnRecovery,
+                ])
         case .noElection(let running, let voters):
             Wording(
                 "has lost its majority and accepts no writes: \(running.count < voters ? "at least " : "")\(running.count) of \(counted(voters, "voter")) "

@@ -44,12 +44,13 @@ package struct NodeFindings {
         }
     }
 
-    /// The groups without a majority. They have no leader, whatever the journal has last recorded.
+    /// The groups in an outage. They have no known leader, whatever the journal has last recorded.
     var lostGroups: Set<GroupID> {
         Set(
             all.flatMap(\.symptoms).flatMap { symptom -> [GroupID] in
                 switch symptom.condition {
-                case .group(_, .tooFewRunning), .group(_, .noElection): symptom.groups
+                case .group(_, .tooFewRunning), .group(_, .silentMajority), .group(_, .noElection):
+                    symptom.groups
                 default: []
                 }
             })

@@ -44,7 +44,7 @@ package struct Problem: Sendable {
     package var cluster: ClusterID? { symptom.cluster }
     package var weight: Weight { symptom.severity <= .trouble ? .trouble : .notice }
     /// Whether a group has no healthy majority.
-    package var isLoss: Bool { symptom.severity == .loss }
+    package var isLoss: Bool { symptom.isKnownLoss }
     /// What is the matter and what to do, on one line.
     package var sentence: String { wording.sentence }
 

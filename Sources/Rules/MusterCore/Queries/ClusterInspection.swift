@@ -28,6 +28,7 @@ package struct ClusterInspection {
                 recoveredVoters: unusable?.code == .quorumLost
                     ? group.voters.filter(AdoptRequests(situation).mayAcceptShorterLog) : [])
             health.hasFailedMajority = health.condition == .lost && assessment.hasFailedMajority
+            health.isMajoritySilent = health.condition == .unknown && assessment.isMajoritySilent
             return health
         }
     }

@@ -8,6 +8,8 @@ package import MusterVerdicts
 package enum GroupCondition: Sendable {
     /// Too few voters run. `hasFailedMajority` is false if the silent ones could still complete a majority.
     case tooFewRunning(running: [NodeID], away: [AbsentVoter], hasFailedMajority: Bool)
+    /// The voters that report have no leader. The group works only if the silent ones do so unheard.
+    case silentMajority(running: [NodeID], away: [AbsentVoter])
     /// Enough voters run, but they elect no leader.
     case noElection(running: [NodeID], voters: Int)
     /// These voters had lost entries and have caught up. The other voters are no majority, so
@@ -138,10 +140,11 @@ struct GroupSymptoms {
         // A majority has just confirmed the leader, so the group is lost only to Muster's proofs.
         case .lost where !misplaced.isEmpty:
             symptom(.leaderUnknown, id, .worksWithUncountedVoters, nodes: misplaced)
-        case .lost:
+        case .unknown where !health.isMajoritySilent:
+            state.policy == nil ? nil : symptomOfUnknownHealth(of: id, health)
+        case .lost, .unknown:
             Symptom(
                 lossOf: id, health, in: state, lastConfirmed: examined.evidence.groups[id]?.until)
-        case .unknown: state.policy == nil ? nil : symptomOfUnknownHealth(of: id, health)
         case .works: nil
         }
     }
@@ -301,7 +304,7 @@ struct GroupSymptoms {
             // The notice counts the failures that a healthy group survives.
             let healthy = examined.health[id]?.countingParticipatingVoters?.healthy.count ?? count
             return Proof.evenSize(count) == nil || healthy < count
-                || examined.health[id]?.condition == .lost
+                || examined.health[id]?.isInOutage == true
                 ? nil : symptom(.fragileGroup, id, .evenSize(count), .notice)
         }
         let replacement = state.changes.values.first { $0.kind == .replace }
@@ -392,6 +395,7 @@ struct GroupSymptoms {
         let nodes = symptom.nodes.map(\.text).joined(separator: " ")
         return switch condition {
         case .tooFewRunning: "stopped \(nodes)"
+        case .silentMajority: "silent \(nodes)"
         case .noElection: "no election \(nodes)"
         case .mayHaveLostWrites: "lost writes \(nodes)"
         case .healthUnknown(.noLeader, _): "no view \(nodes)"

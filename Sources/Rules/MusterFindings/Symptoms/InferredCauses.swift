@@ -131,7 +131,7 @@ struct InferredCauses {
             examined.advice(on: .disk(node)).isEmpty
         else { return nil }
         let hasLostGroup = state.groups(of: node).contains {
-            examined.health[$0]?.condition == .lost
+            examined.health[$0]?.isInOutage == true
         }
         let isBeingRepaired =
             !hasLostGroup && state.seats.all.contains { $0.node == node && state.isInProgress($0) }

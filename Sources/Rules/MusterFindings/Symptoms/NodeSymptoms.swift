@@ -152,7 +152,7 @@ struct NodeSymptoms {
         if nodeState.staysByRequest { return .removalCancelled }
         if state.policy?.removesSilentNodes != true { return .onlyByRequest }
         let hasLostGroup = state.groups(of: nodeState.identity.node).contains {
-            examined.health[$0]?.condition == .lost
+            examined.health[$0]?.isInOutage == true
         }
         guard !hasLostGroup, let due = examined.timeOfRemoval(of: nodeState.identity.node)
         else { return .open }
@@ -182,7 +182,7 @@ struct NodeSymptoms {
     private func isUnhealthyVoter(_ node: NodeID) -> Bool {
         state.policy != nil
             && state.groups(of: node).contains { group in
-                if examined.health[group]?.condition == .lost {
+                if examined.health[group]?.isInOutage == true {
                     return state.isVoter(node, in: group)
                 }
                 guard let health = examined.health[group]?.countingParticipatingVoters else {

@@ -2,14 +2,14 @@ package import MusterModel
 package import MusterState
 
 extension Symptom {
-    /// The symptom of a group that has lost its majority; nil for any other group.
+    /// The symptom of a group that has lost its majority, or whose majority is silent; nil for any other group.
     ///
     /// - Parameter lastConfirmed: when a majority has last confirmed a leader; nil if that is not known.
     package init?(
         lossOf id: GroupID, _ health: GroupHealth, in state: ClusterState,
         lastConfirmed: Timestamp? = nil
     ) {
-        guard health.condition == .lost else { return nil }
+        guard health.isInOutage else { return nil }
         // A voter counts as running even if it does not participate: a leader without a majority
         // runs, but cannot confirm that it leads.
         var running = health.voters.filter {
@@ -20,6 +20,17 @@ extension Symptom {
         // A server that hangs explains the missing leader better than the network does.
         if running.count >= health.majoritySize { running.removeAll(where: state.isServerDown) }
         let away = health.voters.filter { !running.contains($0) }
+        let reasons = away.map { Self.reasonForAbsence(of: $0, from: id, state) }
+        let checks = health.voters.filter { !health.runningVoters.contains($0) }
+            .map(Handwork.checkServer)
+        if health.isMajoritySilent {
+            self = Symptom(
+                .leaderUnknown, .group(id, .silentMajority(running: running, away: reasons)), .loss,
+                nodes: away, groups: [id], since: lastConfirmed
+            )
+            .asking(for: checks)
+            return
+        }
         let (condition, suspects): (GroupCondition, [NodeID]) =
             if !health.recoveredVoters.isEmpty {
                 (.mayHaveLostWrites(recovered: health.recoveredVoters), health.recoveredVoters)
@@ -28,18 +39,16 @@ extension Symptom {
             } else {
                 (
                     .tooFewRunning(
-                        running: running,
-                        away: away.map { Self.reasonForAbsence(of: $0, from: id, state) },
+                        running: running, away: reasons,
                         hasFailedMajority: health.hasFailedMajority),
                     away
                 )
             }
-        let stopped = health.voters.filter { !health.runningVoters.contains($0) }
         self = Symptom(
             .majorityLost, .group(id, condition), .loss, nodes: suspects, groups: [id],
             since: health.recoveredVoters.isEmpty ? lastConfirmed : nil
         )
-        .asking(for: stopped.map(Handwork.checkServer) + [.recover(id)])
+        .asking(for: checks + [.recover(id)])
     }
 
     private static func reasonForAbsence(

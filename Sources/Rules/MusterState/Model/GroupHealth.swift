@@ -25,6 +25,9 @@ package struct GroupHealth: Hashable, Sendable {
     package var recoveredVoters: [NodeID]
     /// Whether the voters that are known to have failed leave no majority. Silent voters do not count.
     package var hasFailedMajority = false
+    /// Whether the condition is unknown, although the voters that report have no leader: the silent ones
+    /// could be a majority of their own.
+    package var isMajoritySilent = false
 
     package init(
         voters: [NodeID], healthy: [NodeID], majoritySize: Int, lastReportTime: Timestamp?,
@@ -49,6 +52,9 @@ package struct GroupHealth: Hashable, Sendable {
         /// There are too few recent reports to tell whether the group works.
         case unknown
     }
+
+    /// Whether the group is lost, or works only if silent voters do. Somebody has to act at once.
+    package var isInOutage: Bool { condition == .lost || isMajoritySilent }
 
     /// Whether the leader is so new that `healthy` and `toleratedFailures` are not known yet.
     package var isUnknownAfterElection: Bool { refusalIfReportIsUnusable?.code == .newTerm }
