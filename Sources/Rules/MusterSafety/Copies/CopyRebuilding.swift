@@ -20,7 +20,11 @@ package struct CopyRebuilding: RuleComponent {
     package init(_ situation: Situation) { self.situation = situation }
 
     /// The refusal if the disk has a copy of a group that the engine is still rebuilding.
-    func refusalToRemove(disk departingDisk: DepartingDisk) -> Refusal? {
+    ///
+    /// - Parameter isAwaited: selects the nodes whose lagging copies count.
+    func refusalToRemove(
+        disk departingDisk: DepartingDisk, awaiting isAwaited: (NodeID) -> Bool = { _ in true }
+    ) -> Refusal? {
         let node = departingDisk.node
         guard let nodeState = nodes[node], nodeState.identity.store == departingDisk.store,
             nodeState.inventory?.protected.contains(where: { $0.wanted != nil }) == true,
@@ -30,7 +34,7 @@ package struct CopyRebuilding: RuleComponent {
         let harms = ProtectedCopies(situation).groups(on: node)
             // Refuse even if the lagging copy is on the departing node itself. The report may be
             // outdated: that copy may have caught up, and the group may now rely on it.
-            .filter(isRebuildingCopy)
+            .filter { isRebuildingCopy($0, on: $0.behind.filter(isAwaited)) }
             // Classify the harm as the loss of a majority. A request can then accept the harm only
             // by naming the group.
             .map { $0.harm(.majority) }.filter { !departingDisk.risks.covers($0) }
@@ -107,8 +111,12 @@ package struct CopyRebuilding: RuleComponent {
     }
 
     private func isRebuildingCopy(_ groups: ProtectedGroups) -> Bool {
+        isRebuildingCopy(groups, on: groups.behind)
+    }
+
+    private func isRebuildingCopy(_ groups: ProtectedGroups, on lagging: [NodeID]) -> Bool {
         groups.lacksCopies && !groups.outlivesRemoval && !DeliberateBug.copiesNotAwaited.isOn
-            && groups.behind.contains { nodes[$0].map(isRunningAndNotLeaving) ?? false }
+            && lagging.contains { nodes[$0].map(isRunningAndNotLeaving) ?? false }
     }
 
     private func isRunningAndNotLeaving(_ nodeState: NodeState) -> Bool {

@@ -44,12 +44,14 @@ package struct ProtectedCopies: RuleComponent {
     }
 
     /// The refusal to remove a node whose join has failed, if the engine has meanwhile placed
-    /// needed copies on the node. Copies that have not caught up are ignored.
+    /// needed copies on the node, or is rebuilding such a group on another node. The node's own lagging
+    /// copies are not awaited, because they may never catch up.
     package func refusalToRollBackJoin(_ departingDisk: DepartingDisk) -> Refusal? {
         let node = departingDisk.node
         guard isPresentDisk(departingDisk) else { return nil }
         let harms = harms(ofRemoving: node, on: departingDisk.store) { $0.copies.contains(node) }
         return Refusal.of(harms, without: node, accepting: departingDisk.risks)
+            ?? CopyRebuilding(situation).refusalToRemove(disk: departingDisk) { $0 != node }
     }
 
     /// Rule 4.12: the refusal if a former disk of the node has the last copy of a group, unless
