@@ -30,10 +30,7 @@ struct HealthTests {
         async throws
     {
         let ages = Dictionary(uniqueKeysWithValues: away.map { ($0, 7_200_000) })
-        let isConfirmed = away.count * 2 < members.count
-        let report = Scene.report(members, index: index, away: ages)
-            .replacing(#""confirmed":true"#, with: #""confirmed":\#(isConfirmed)"#)
-        let view = Scene.event("groupObserved", report)
+        let view = Scene.event("groupObserved", Scene.report(members, index: index, away: ages))
         try await scene.publish(members.map { Scene.heartbeat($0) } + [view, view])
     }
 

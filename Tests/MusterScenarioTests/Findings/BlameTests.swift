@@ -11,7 +11,8 @@ import Testing
 
     @Test mutating func `each stopped voter of a lost majority is an outage`() throws {
         try scene.play([
-            "\(IncidentScene.threeVoters)", .stopServer(of: "n2"), "silence n3; wait 40s",
+            "\(IncidentScene.threeVoters)", .stopServer(of: "n2"), "silence n3", .majorityEnds,
+            "wait 40s",
         ])
         #expect(scene.problems == ["memberDown n3", "serverDown n2"])
         #expect(scene.findings.prefix(2).allSatisfy { $0.severity == .outage })
@@ -33,7 +34,7 @@ import Testing
     ) throws {
         try scene.play([
             "\(IncidentScene.threeVoters)", .stopServer(of: "n2"),
-            isKnown ? .stopServer(of: "n3") : "silence n3", "wait 40s",
+            isKnown ? .stopServer(of: "n3") : "silence n3", .majorityEnds, "wait 40s",
         ])
         let world = scene.world
         let loss = try #require(
@@ -240,7 +241,8 @@ import Testing
 
     @Test mutating func `no removal is promised while a majority is lost`() throws {
         try scene.play([
-            "\(IncidentScene.threeVoters)", .stopServer(of: "n2"), "silence n3; wait 40s",
+            "\(IncidentScene.threeVoters)", .stopServer(of: "n2"), "silence n3", .majorityEnds,
+            "wait 40s",
         ])
         #expect(!scene.text.contains("tries to remove"), "\(scene.text)")
     }

@@ -133,7 +133,8 @@ import Testing
     }
 
     @Test func `no forced recovery is advised while a silent voter may have its data`() throws {
-        let scene = try scene(IncidentScene.threeVoters, after: "silence n2 n3; wait 15s; disk n2")
+        let scene = try scene(
+            IncidentScene.threeVoters, after: "silence n2 n3", .majorityEnds, "wait 15s; disk n2")
         #expect(scene.problems == ["diskLost n2", "memberDown n3"])
         let worst = try #require(scene.findings.first).sentence
         #expect(

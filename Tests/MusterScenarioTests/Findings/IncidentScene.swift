@@ -74,6 +74,9 @@ struct IncidentStep: ExpressibleByStringInterpolation {
         return Self { try $0.play(["server \(node) off", .report(problem, on: node)]) }
     }
 
+    /// No majority confirms the leaders any more. In scripts, a stopped server or an empty disk still would.
+    static var majorityEnds: Self { "views unconfirmed" }
+
     /// Somebody has a permit that lasts until the work is finished. The agents of scripts answer no questions about stops.
     static func permitToStop(_ node: String) -> Self {
         Self { scene in

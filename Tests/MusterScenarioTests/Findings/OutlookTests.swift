@@ -30,7 +30,8 @@ import Testing
 
     @Test mutating func `the summary of an outage names it, and promises no removal`() throws {
         try scene.play([
-            "\(IncidentScene.threeVoters)", .stopServer(of: "n2"), "silence n3; wait 40s",
+            "\(IncidentScene.threeVoters)", .stopServer(of: "n2"), "silence n3", .majorityEnds,
+            "wait 40s",
         ])
         let sentence = try summary(of: "n3")
         #expect(sentence.contains("no majority in g1 and g2") && !sentence.contains("remov"))
