@@ -100,7 +100,7 @@ struct ClusterWords {
                 [
                     isBeingRepaired
                         ? "wait, and do not start its server by hand: Muster is giving it the data of the others"
-                        : "if its earlier disk still exists, stop its server and its agent, mount the disk, and start both"
+                        : Remedy.mountEarlierDisk
                 ] + context.requests)
         }
     }

@@ -53,7 +53,7 @@ struct NodeWords {
             Wording(
                 "\(node) has started with another disk, or an emptied one, and its earlier disk has just become silent",
                 [
-                    "if its earlier disk still exists, stop the server and the agent, mount it, and start both",
+                    .mountEarlierDisk,
                     "otherwise look again in \(Messages.length(context.state.lease * Policy.downLeases))",
                 ],
                 detail:
@@ -80,9 +80,7 @@ struct NodeWords {
         case .emptyDiskAwaitsRequest:
             Wording(
                 "member \(node) has started with an empty disk, and Muster is configured to repair that only on request",
-                [
-                    "if its earlier disk still exists, stop the server and the agent, mount it, and start both"
-                ] + requests.map { $0.prefixed(by: "otherwise") },
+                [Remedy.mountEarlierDisk] + requests.map { $0.prefixed(by: "otherwise") },
                 detail:
                     "do not start its server by hand on the empty disk. The replacement removes the old member, adds \(node) "
                     + "again as a new one, starts its server, and lets it copy the data of the others"

@@ -77,9 +77,7 @@ struct ProtectedGroupWords {
             ] : []
         return Wording(
             "\(refusal.nodes.spaced) has started with another disk, and its earlier disk has the last copy of \(refusal.text)",
-            rescue + [
-                "if the earlier disk still exists, stop the server and the agent, mount it, and start both"
-            ] + context.requests)
+            rescue + [Remedy.mountEarlierDisk] + context.requests)
     }
 
     private func subject(_ groups: [ProtectedGroups]) -> String {

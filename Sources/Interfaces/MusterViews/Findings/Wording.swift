@@ -65,6 +65,10 @@ struct Remedy: Sendable, ExpressibleByStringInterpolation {
         self.command = command.description
     }
 
+    /// Several symptoms of one finding may have this step. Equal words make it appear once.
+    static let mountEarlierDisk: Remedy =
+        "if its earlier disk still exists, stop the server and the agent, mount it, and start both"
+
     /// - Parameter cluster: the cluster that the commands have to name; nil: none.
     static func requests(_ advice: [Advice], in cluster: ClusterID?) -> [Remedy] {
         advice.map {
