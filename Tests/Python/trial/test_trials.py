@@ -1,5 +1,8 @@
 """Runs the random trial on each engine."""
+import shutil
+
 import pytest
+from fixtures.built import ROOT
 from fixtures.programs import succeed_in_python
 
 from trial import machines
@@ -19,15 +22,23 @@ def namespaces():
     machines.require_namespaces()
 
 
+@pytest.fixture
+def logs(request):
+    """A folder beside the output of the step. The runner deletes temporary ones, also after a failure."""
+    folder = ROOT / ".build/logs" / request.node.get_closest_marker("step").args[0]
+    shutil.rmtree(folder, ignore_errors=True)
+    return folder
+
+
 @on_each_engine("trial", "trials")
-def test_a_short_trial_is_clean(muster, engine):
-    succeed_in_python("trial.trial", muster, engine, "--seed", 1, "--minutes", 1 if engine == "etcd" else 3)
+def test_a_short_trial_is_clean(muster, engine, logs):
+    succeed_in_python("trial.trial", muster, engine, "--seed", 1, "--minutes", 1 if engine == "etcd" else 3, "--logs", logs)
 
 
 @on_each_engine("trial-long", "search")
 @pytest.mark.timeout(2 * 3600)
-def test_a_long_trial_is_clean(muster, engine, seed):
-    succeed_in_python("trial.trial", muster, engine, "--seed", seed, "--minutes", 12)
+def test_a_long_trial_is_clean(muster, engine, seed, logs):
+    succeed_in_python("trial.trial", muster, engine, "--seed", seed, "--minutes", 12, "--logs", logs)
 
 
 @pytest.mark.step("trial-known-faults", "search")

@@ -202,12 +202,21 @@ class RabbitMQ(Engine):
                     return True
         return False
 
-    def force_boot(self, awaited: list[str]) -> bool:
-        """Starts the last working broker by force; false if an awaited one still has data."""
-        kept = [each for each in self.machines if (each.disk.folder / self.node(each) / "schema.DAT").exists()]
-        if any(self.node(each) in awaited for each in kept):
+    def is_serving(self, machine: Machine) -> bool:
+        with contextlib.suppress(OSError):
+            return bool(self.ask(machine, "GET", "nodes"))
+        return False
+
+    def force_boot(self, awaited: list[str], replaced: list[str]) -> bool:
+        """Starts the waiting broker by force that has worked last; false if an awaited one still has its data.
+
+        A broker that was started on a replaced disk has a schema, but not that data. One that runs alone does not wait.
+        """
+        kept = [each for each in self.machines if self.node(each) not in replaced and (each.disk.folder / self.node(each) / "schema.DAT").exists()]
+        waiting = [each for each in kept if not self.is_serving(each)]
+        if not waiting or any(self.node(each) in awaited for each in kept):
             return False
-        last = max(kept, key=lambda each: self.served.get(each.name, 0))
+        last = max(waiting, key=lambda each: self.served.get(each.name, 0))
         last.shell(f"systemctl stop {self.units}; RABBITMQ_MNESIA_BASE={DATA} {program('rabbitmqctl')} force_boot; systemctl start {self.units}")
         return True
 
@@ -225,7 +234,7 @@ class RabbitMQ(Engine):
 
     def follow(self, advice: str) -> bool:
         awaited = re.search(r"probably waits for ((?:rabbit@m\d ?)+).*run `rabbitmqctl force_boot`", advice)
-        if awaited and self.force_boot(awaited[1].split()):
+        if awaited and self.force_boot(awaited[1].split(), re.findall(r"(rabbit@m\d) has (?:another disk now|started without)", advice)):
             return True
         if f"set {RECONCILIATION} = false" in advice:
             for machine in self.machines:
