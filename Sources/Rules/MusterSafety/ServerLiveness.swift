@@ -31,7 +31,10 @@ package struct ServerLiveness: RuleComponent {
     /// that was set back to the time before the node joined.
     func hasNoServerForItsGroups(_ nodeState: NodeState) -> Bool {
         let node = nodeState.identity.node
-        guard !nodeState.content.hasData, cluster.isInAnyGroup(node) else { return false }
+        // The change that follows takes the member out of its groups first.
+        guard !nodeState.content.hasData,
+            cluster.isInAnyGroup(node) || changes[node]?.isInPlace == true
+        else { return false }
         return !cluster.groups(of: node).contains { ObservedGroup(situation, $0).isRunning(node) }
     }
 

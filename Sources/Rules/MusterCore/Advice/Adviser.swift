@@ -13,9 +13,12 @@ internal import MusterVerdicts
 /// is the first replacement of n3 that would be accepted, and the same removal with an override.
 struct Adviser: ComponentWithAllocator {
     let allocator: Allocator
+    /// All that was heard, whatever a rule would read of it.
+    let reports: Evidence
 
     init(_ state: ClusterState, _ evidence: Evidence, at moment: Timestamp) {
         allocator = state.decider(evidence, at: max(state.at, moment)).allocator
+        reports = evidence
     }
 
     /// Whether a manager would accept the request now.
@@ -163,7 +166,7 @@ struct Adviser: ComponentWithAllocator {
 
     /// The replacement of the node's disk. If the engine cannot do that (rule 1.8), the node has to leave first.
     private func adviceOnLostDisk(of node: NodeID) -> Advice {
-        let replacement = cluster.adviceToReplaceDisk(of: node)
+        let replacement = FailedDisks(self).adviceToClearDisk(of: node)
         guard refusal(of: replacement)?.code == .unsupported else { return replacement }
         return Advice(
             .remove(node: node),

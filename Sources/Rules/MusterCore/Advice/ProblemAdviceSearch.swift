@@ -96,61 +96,17 @@ struct ProblemAdviceSearch {
             return requestOrRemedies(for: Advice(.remove(node: node), to: "remove \(node.text)"))
         }
         guard
-            isVoterWithoutData(nodeState, at: adviser.now)
+            FailedDisks(adviser).isVoterWithoutData(nodeState)
                 || cluster.awaitsReplacementByRequest(node)
         else { return [] }
         if !cluster.isPlaced {
-            let replacement = cluster.adviceToReplaceDisk(of: node)
-            let remedies = requestOrRemedies(for: replacement)
-            // The node's last report still lists the copies that it has lost, and no option overrides their majority.
-            let namingGroups = adviser.addingOverride(.protected, in: replacement)
-            return remedies.isEmpty ? [namingGroups].filter(adviser.wouldBeAccepted) : remedies
+            return requestOrRemedies(for: FailedDisks(adviser).adviceToClearDisk(of: node))
         }
+        if nodeState.drained != nil { return [] }
         let drain = Advice(.drain(node: node), to: "move its replicas to other nodes")
         return adviser.wouldBeAccepted(drain)
             ? [drain]
             : requestOrRemedies(for: Advice(.remove(node: node), to: "remove \(node.text)"))
-    }
-
-    /// Whether a voter has restarted on the same disk but without its data, and is not catching up.
-    /// This happens if the disk was rolled back to a time before the node joined.
-    private func isVoterWithoutData(_ nodeState: NodeState, at moment: Timestamp)
-        -> Bool
-    {
-        let node = nodeState.identity.node
-        // Require a restart on this disk. A node that has joined during its first run has data by
-        // now, but its announcement still describes an empty disk.
-        let hasRestartedOnThisDisk = nodeState.identity.start.value > 1
-        // After a restart it may have joined too. Its agent has then sent a new list of groups, but
-        // does not repeat that list when entries are applied.
-        let hasJoinedSinceStart = nodeState.groupsVersion > 1 && !nodeState.groups.isEmpty
-        // A server that answers again needs a moment to open its replicas.
-        let isServerStarting =
-            nodeState.onsets?.recovery.map { moment - $0 <= cluster.lease } ?? false
-        guard nodeState.agent.isHeard, cluster.nodeWithChange(blocking: node) == nil,
-            hasRestartedOnThisDisk,
-            moment - nodeState.started > cluster.lease, !isServerStarting,
-            cluster.isPlaced
-                ? nodeState.problems.isEmpty && nodeState.drained == nil
-                : nodeState.content.wasEmptyAtStart && !hasJoinedSinceStart
-        else { return false }
-        func hasData(of group: GroupID) -> Bool {
-            let selfReport = evidence.groups[group]?.members[node]?.own
-            return nodeState.listed(group)?.applied != nil
-                || cluster.isPlaced && selfReport?.identity == nodeState.identity
-                    && selfReport?.state != .stopped
-        }
-        // With replica placement, check each group, because a disk that was rolled back may have
-        // some replicas and lack others.
-        guard cluster.isPlaced || !nodeState.groups.map(\.group).contains(where: hasData) else {
-            return false
-        }
-        return cluster.groups(of: node).contains { group in
-            cluster.isVoter(node, in: group) && cluster.isMember(nodeState.identity, of: group)
-                && !hasData(of: group)
-                && !cluster.inspection(evidence: evidence, at: moment).isHealthyMember(
-                    node, in: group)
-        }
     }
 
     private func adviceToGiveUpLastCopies(_ nodeState: NodeState) -> Advice {

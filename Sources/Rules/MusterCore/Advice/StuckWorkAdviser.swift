@@ -11,6 +11,7 @@ struct StuckWorkAdviser: ComponentWithAllocator {
     init(_ adviser: Adviser) { self.adviser = adviser }
 
     var allocator: Allocator { adviser.allocator }
+    private var disks: FailedDisks { FailedDisks(adviser) }
 
     /// The requests that continue a stalled change or end it, the best first.
     func advice(onStalled change: Change) -> [Advice] {
@@ -55,9 +56,7 @@ struct StuckWorkAdviser: ComponentWithAllocator {
                 adviceToCancelOrOverride(changeOf: .change(node), refusal)
             case .change(let node)
             where nodes[node].flatMap(cluster.refusalIfOnlyLeaderReportsLoss) != nil:
-                adviser.wouldBeAccepted(cluster.adviceToReplaceDisk(of: node))
-                    ? [cluster.adviceToReplaceDisk(of: node)]
-                    : [adviceToClearDiskDespiteCopies(of: node)]
+                [disks.adviceToClearDisk(of: node)]
             case .change(let node) where refusal?.code == .storeRegressed:
                 [
                     Advice(
@@ -65,8 +64,8 @@ struct StuckWorkAdviser: ComponentWithAllocator {
                         to: "remove \(node.text), so that it can join with a cleared disk")
                 ].map(adviser.addingOverrideIfNeeded)
             case .change(let node)
-            where refusal?.code.isAboutProtectedGroups == true && hasFailedDisk(node):
-                [adviceToClearDiskDespiteCopies(of: node)]
+            where refusal?.code.isAboutProtectedGroups == true && disks.hasFailedDisk(node):
+                [disks.adviceToClearDiskDespiteCopies(of: node)]
             // A member that has lost its disk and cannot be replaced may still be removed.
             case .change(let node) where cluster.disk(of: node)?.needsRejoin == true:
                 [Advice(.remove(node: node), to: "remove \(node.text)")].map(
@@ -83,18 +82,6 @@ struct StuckWorkAdviser: ComponentWithAllocator {
             groups[group]?.voters == [node]
         else { return accepted }
         return adviser.adviceToAddVoter(in: [group])
-    }
-
-    /// Whether the node cannot stay a member with its present disk: it has lost entries, or it was removed
-    /// and its server has rejoined by itself.
-    private func hasFailedDisk(_ node: NodeID) -> Bool {
-        if case .lostEntries = cluster.disk(of: node) { return true }
-        return nodes[node].map(cluster.hasRejoinedWithRemovedDisk) ?? false
-    }
-
-    /// Protected groups need the copies on that disk, so the request has to accept their harm.
-    private func adviceToClearDiskDespiteCopies(of node: NodeID) -> Advice {
-        adviser.addingOverride(.protected, in: cluster.adviceToReplaceDisk(of: node))
     }
 
     /// Suggests promoting or removing the permanent learners that occupy the learner slots.
@@ -132,9 +119,11 @@ struct StuckWorkAdviser: ComponentWithAllocator {
             return [cancel, adviser.addingOverride(override, in: replacement)]
         case .move(let group):
             guard let node = groups[group]?.move?.oldNode else { return [] }
-            let needsLoss = refusal?.code.isAboutProtectedGroups == true && hasFailedDisk(node)
-            return adviceToKeepReplicas(node)
-                + (needsLoss ? [adviceToClearDiskDespiteCopies(of: node)] : [])
+            let needsLoss =
+                refusal?.code.isAboutProtectedGroups == true && disks.hasFailedDisk(node)
+            // A failed disk cannot keep its replicas.
+            return needsLoss
+                ? [disks.adviceToClearDiskDespiteCopies(of: node)] : adviceToKeepReplicas(node)
         case nil: return []
         }
     }

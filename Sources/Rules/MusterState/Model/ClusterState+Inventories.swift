@@ -62,6 +62,7 @@ extension ClusterState {
             // groups, or if it lists at most one working copy.
             if isDown && groups.copies.count > 1 {
                 return !reportsOfRunningNodes.contains(where: groups.mayBeSameGroups)
+                    && !haveMovedAway(groups, from: node, isStopped: isStopped)
             }
             // A node that is cut off wrongly reports all other copies as lagging. Ignore such a
             // report if another node sees enough working copies, and says that the reporter is the
@@ -72,6 +73,20 @@ extension ClusterState {
                         && $0.behind.contains(reporter)
                 }
         }.map(\.groups)
+    }
+
+    /// Whether running nodes name each of these groups with enough copies, and without one on the node.
+    private func haveMovedAway(
+        _ groups: ProtectedGroups, from node: NodeID, isStopped: (NodeState) -> Bool
+    ) -> Bool {
+        guard !groups.belongsToEngine, groups.names.count == groups.count else { return false }
+        let elsewhere = nodes.values.filter {
+            $0.agent == .works && $0.inventory != nil && belongsToCluster($0.identity.node)
+                && tombstones[$0.identity.store] == nil && !isStopped($0)
+        }
+        .flatMap { $0.inventory?.protected ?? [] }
+        .filter { $0.kind == groups.kind && $0.hasEnoughCopies && !$0.isOn(node) }
+        return groups.names.allSatisfy(elsewhere.flatMap(\.names).contains)
     }
 }
 

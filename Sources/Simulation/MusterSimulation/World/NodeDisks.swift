@@ -27,6 +27,8 @@ struct NodeDisks {
     var votedIn: Set<GroupID> = []
     /// The disk with which the servers fail at each start; nil if they work.
     var broken: StoreID?
+    /// The disk that a fault has last put back. Its servers are stopped if they were so at the time of its copy.
+    var setBack: StoreID?
 }
 
 extension ScheduleOptions {
@@ -105,6 +107,7 @@ extension World {
             "\(identity.node) gets the disk \(identity.store) as it was at start \(identity.start)")
         nodes[index].identity = identity
         nodes[index].servers = image.servers
+        nodes[index].disks.setBack = identity.store
         (nodes[index].journal, nodes[index].durable) = (image.journal, image.journal.count)
         nodes[index].begun = [:]
         for later in nodes[index].disks.images + nodes[index].disks.lost

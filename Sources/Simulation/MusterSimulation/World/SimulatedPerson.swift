@@ -188,8 +188,8 @@ struct SimulatedPerson {
     }
 
     /// Starts the servers of a member, with their data if the engine does not transfer it. Only mistakes
-    /// of people are mended, and voters that were away for longer than the log reaches: Muster has to start
-    /// the members that it has added itself.
+    /// of people are mended, disks that were set back, and voters that were away for longer than the log reaches:
+    /// Muster has to start the members that it has added itself.
     private mutating func startServers(of node: NodeID) -> Bool {
         guard let index = world.machineIndex(of: node) else { return false }
         var hasStarted = false
@@ -199,7 +199,12 @@ struct SimulatedPerson {
             let lacksData = model.isOutOfReach(server.log ?? 0)
             if server.isRunning && !lacksData { continue }
             let isLeftBehind = server.isRunning && server.log != nil && model.hasVoter(node)
-            guard isLeftBehind || world.drifted.contains(group) || world.strayed.contains(node)
+            let isSetBack =
+                !server.isRunning && server.log != nil && !world.hasBrokenServers(index)
+                && world.nodes[index].disks.setBack == world.nodes[index].identity.store
+            guard
+                isLeftBehind || isSetBack || world.drifted.contains(group)
+                    || world.strayed.contains(node)
             else {
                 continue
             }
