@@ -152,7 +152,8 @@ struct ChangeCompletion: ComponentWithAllocator {
         if let nodeLevelSeat, !nodeLevelSeat.isDone {
             return waitBuilder.waitForSeat(nodeLevelSeat)
         }
-        return nodeLevelSeat == nil && situation.canReceiveStopCommand(change.own)
+        // After a finished clearing, the node may have started with a copy of the old disk again.
+        return situation.canReceiveStopCommand(change.own)
             ? .act(eventsRequestingStop) : waitBuilder.waitForAgent(of: node)
     }
 

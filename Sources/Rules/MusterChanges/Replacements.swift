@@ -99,7 +99,10 @@ package struct Replacements: ComponentWithAllocator {
             let works = cluster.disk(of: nodeState) == .works && nodeState.serverFailure == nil
             return returnsByItself || works && successor == node
         }
-        guard returnsByItself else { return false }
+        // The risks of clearing the present disk belong to the change that clears it.
+        guard returnsByItself, changes[node]?.rejoinsAfterClearingDisk != true else {
+            return false
+        }
         let isOnNewDisk =
             nodeState.content.wasEmptyAtStart
             || cluster.refusalIfMemberOnOtherDisk(nodeState.identity) != nil
