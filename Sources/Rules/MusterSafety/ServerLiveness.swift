@@ -33,7 +33,7 @@ package struct ServerLiveness: RuleComponent {
         let node = nodeState.identity.node
         // The change that follows takes the member out of its groups first.
         guard !nodeState.content.hasData,
-            cluster.isInAnyGroup(node) || changes[node]?.isInPlace == true
+            cluster.isInAnyGroup(node) || changes[node] != nil
         else { return false }
         return !cluster.groups(of: node).contains { ObservedGroup(situation, $0).isRunning(node) }
     }

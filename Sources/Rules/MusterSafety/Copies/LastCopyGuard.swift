@@ -102,7 +102,8 @@ package struct LastCopyGuard: RuleComponent {
         }
         // If the server is running, its agent will report these groups, so nothing has to be
         // recorded here.
-        guard ServerLiveness(situation).isDead(node) else { return [] }
+        let servers = ServerLiveness(situation)
+        guard servers.isDead(node) || servers.hasNoServerForItsGroups(nodeState) else { return [] }
         var inventory = nodeState.inventory ?? Inventory()
         inventory.protected = inventory.protected.appendingDistinct(lost)
         return inventory == nodeState.inventory ? [] : [.node(.inventoryChanged(node, inventory))]

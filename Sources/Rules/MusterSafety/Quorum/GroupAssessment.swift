@@ -55,8 +55,10 @@ package struct GroupAssessment {
     private func mayWork(_ voters: [NodeID], countsSilent: Bool = true) -> Bool {
         let needed = Proof.quorum(of: voters.count)
         let standings = voters.map(standing)
-        // A confirmation speaks for a majority. If its leader has stepped down, an election takes a moment.
-        if hasRecentConfirmation { return standings.count { $0 != .failed } >= needed }
+        // A confirmation speaks for a majority, and so does an election. Other reports may be older than these.
+        if hasRecentConfirmation || hasNewLeader {
+            return standings.count { $0 != .failed } >= needed
+        }
         // The agent of an unconfirmed leader may only be slow, but its followers have to show that.
         let unconfirmed = voters.filter { standing(of: $0) == .unconfirmedLeader }
         let isOneFollowed = unconfirmed.contains { leader in
@@ -76,6 +78,18 @@ package struct GroupAssessment {
     private var hasRecentConfirmation: Bool {
         guard let latest = group.latestLeaderReport else { return false }
         return latest.view.confirmed && group.now - latest.heard.appended <= group.reportAgeMax
+    }
+
+    /// Whether a voter follows a leader that was elected after the last view.
+    private var hasNewLeader: Bool {
+        guard let latest = group.latestLeaderReport else { return false }
+        return group.voters.contains { voter in
+            guard case .led(let leader?) = standing(of: voter), standing(of: leader) != .failed
+            else {
+                return false
+            }
+            return group.reports.acceptedLeader(of: voter).map { $0.term > latest.term } ?? false
+        }
     }
 
     /// The voters of the last view, those of the journal, and those after each command in flight.

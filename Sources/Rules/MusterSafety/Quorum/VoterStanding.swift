@@ -4,8 +4,8 @@ import MusterVerdicts
 
 /// What does a voter's own agent show about its part in the group?
 ///
-/// One rule says when a report counts: it is recent, comes from the node's present process on the
-/// member's disk, and no follower shows that the voter has won an election since. A voter without such a report may work, whatever was said about it before.
+/// One rule says when a report counts: it is recent, and comes from the node's present process on
+/// the member's disk. A voter without such a report may work, whatever was said about it before.
 enum VoterStanding: Equatable {
     /// Its server is stopped, or its data is gone.
     case failed
@@ -26,8 +26,7 @@ enum VoterStanding: Equatable {
         if let report = group.recentSelfReport(of: voter), group.nodes.isCurrent(report.identity),
             member?.isOn(report.identity.store) != false
         {
-            let isOutdated = group.hasBeenElected(voter, since: report)
-            self = isOutdated ? .overdue : VoterStanding(report, of: voter, in: group)
+            self.init(report, of: voter, in: group)
             return
         }
         guard let nodeState = group.situation.cluster.nodes[voter], nodeState.agent != .down else {
@@ -57,19 +56,6 @@ enum VoterStanding: Equatable {
 }
 
 extension ObservedGroup {
-    /// Whether a later report of another voter names this one as its leader, in a term without a view.
-    fileprivate func hasBeenElected(_ voter: NodeID, since report: MemberEvidence.OwnReport) -> Bool
-    {
-        let termOfLastView = latestLeaderReport?.term ?? Term(0)
-        return voters.contains { other in
-            guard other != voter, let accepted = reports.acceptedLeader(of: other),
-                accepted.leader == voter, accepted.term > termOfLastView
-            else { return false }
-            return recentSelfReport(of: other).map { $0.heard.appended > report.heard.appended }
-                ?? false
-        }
-    }
-
     /// A server may have started again since its last report. Two stops at different times are no loss.
     fileprivate func hasLeaderReached(_ voter: NodeID, after moment: Timestamp) -> Bool {
         guard let latest = latestLeaderReport, latest.view.confirmed,

@@ -57,12 +57,12 @@ extension ClusterState {
         }
         let reportsOfRunningNodes = reports.filter { !$0.isDown }.map(\.groups)
         return reports.filter { reporter, isDown, groups in
+            if isDown, haveMovedAway(groups, from: node, isStopped: isStopped) { return false }
             // Prefer the reports of running nodes, which know better which copies have caught up.
             // The report of a down or stopped node counts only if no running node reports the same
             // groups, or if it lists at most one working copy.
             if isDown && groups.copies.count > 1 {
                 return !reportsOfRunningNodes.contains(where: groups.mayBeSameGroups)
-                    && !haveMovedAway(groups, from: node, isStopped: isStopped)
             }
             // A node that is cut off wrongly reports all other copies as lagging. Ignore such a
             // report if another node sees enough working copies, and says that the reporter is the
@@ -79,7 +79,10 @@ extension ClusterState {
     private func haveMovedAway(
         _ groups: ProtectedGroups, from node: NodeID, isStopped: (NodeState) -> Bool
     ) -> Bool {
-        guard !groups.belongsToEngine, groups.names.count == groups.count else { return false }
+        // If the node had the only working copy, those elsewhere may belong to a new group of that name.
+        guard !groups.belongsToEngine, groups.names.count == groups.count,
+            groups.copies.contains(where: { $0 != node })
+        else { return false }
         let elsewhere = nodes.values.filter {
             $0.agent == .works && $0.inventory != nil && belongsToCluster($0.identity.node)
                 && tombstones[$0.identity.store] == nil && !isStopped($0)
