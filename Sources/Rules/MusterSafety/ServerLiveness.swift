@@ -31,9 +31,9 @@ package struct ServerLiveness: RuleComponent {
     /// that was set back to the time before the node joined.
     func hasNoServerForItsGroups(_ nodeState: NodeState) -> Bool {
         let node = nodeState.identity.node
-        // The change that follows takes the member out of its groups first.
+        // Such a member is taken out of its groups first, and then waits for its stop.
         guard !nodeState.content.hasData,
-            cluster.isInAnyGroup(node) || changes[node] != nil
+            cluster.isInAnyGroup(node) || seats[node, nil] != nil
         else { return false }
         return !cluster.groups(of: node).contains { ObservedGroup(situation, $0).isRunning(node) }
     }
