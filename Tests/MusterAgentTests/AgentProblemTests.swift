@@ -51,6 +51,25 @@ struct AgentProblemTests {
         #expect(Self.told(world).last == [] && Self.told(world).count == 2)
     }
 
+    @Test func `a repair begins only after the journal has recorded it, and one at a time`() {
+        let repair = NodeProblem(.other, kind: "removedBrokerLeaves", about: ["n2"], "n2 leaves")
+        var world = AgentWorld()
+        world.begin()
+        Self.wait(&world, seconds: 10)
+        world.observation.repairs = [repair]
+        Self.wait(&world, seconds: 3)
+        #expect(Self.told(world) == [[repair]] && world.repairs.isEmpty)
+
+        Self.publishView(to: &world, 1)
+        Self.wait(&world, seconds: 5)
+        #expect(world.repairs == [[repair]])
+
+        world.observation.repairs = []
+        world.give(.repairEnded)
+        Self.wait(&world, seconds: 3)
+        #expect(Self.told(world) == [[repair], []] && world.repairs.count == 1)
+    }
+
     @Test func `what prevents a start is announced, replaced without a gap, and ends at once`() {
         let first = NodeProblem(untyped: .hookMissing, "no startMember").preventingStart
         let second = NodeProblem(untyped: .addressWrong, "another machine").preventingStart

@@ -22,6 +22,8 @@ struct AgentWorld {
     /// The commands that the executor has received.
     var executed: [Work] = []
     var remarks: [(level: LogLevel, text: String)] = []
+    /// The repairs that the executor was told to make. They end only when the test says so.
+    var repairs: [[NodeProblem]] = []
     var halted: String?
     /// The engine clusters to which the store was bound again.
     var boundAnew: [String] = []
@@ -127,6 +129,9 @@ struct AgentWorld {
             executed.append(work)
             return outcome.map { [.finished(work.id, $0)] } ?? []
         case .observe: return [.observed(observation)]
+        case .repair(let announced):
+            repairs.append(announced)
+            return []
         case .answer(let question):
             return [.answered(StopAnswer.Machine(start: 1), question.needsCheck ? check : nil)]
         case .renewStore(let id):

@@ -39,8 +39,10 @@ struct EtcdRestoreTests {
                 let options = EtcdOptions.patient(endpoint: etcd.url, peer: ClosedPort.urls[2])
                 /// The number of restores from the view of a new process.
                 func restores(_ folder: NodeFolder) async throws -> UInt64? {
-                    try await EtcdExecutor(options: options, folder: folder, hooks: nil)
-                        .observe().engine?.recoveryEpoch
+                    let etcd = EtcdExecutor(options: options, folder: folder, hooks: nil)
+                    let seen = try await etcd.observe()
+                    await etcd.annotate()
+                    return seen.engine?.recoveryEpoch
                 }
                 #expect(try await restores(folder) == 0)
                 server.index.store(10, ordering: .relaxed)

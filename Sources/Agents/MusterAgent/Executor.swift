@@ -6,11 +6,18 @@ package import MusterModel
 /// time, and several commands for different groups may run in parallel. They must end without a
 /// cancellation. If nothing has to change, a command succeeds.
 package protocol Executor: Sendable {
-    /// Observes the servers of the node. Called regularly.
+    /// Observes the servers of the node. Called regularly, and by checks. It changes no data and no member.
     ///
     /// - Throws: `ExecutorProblem` if nothing can be observed. The agent continues to send
     ///   heartbeats.
     func observe() async throws(ExecutorProblem) -> NodeObservation
+
+    /// Writes the agent's own notes to the engine, such as which disk its member has, if the last observation
+    /// has missed them. Called after each regular observation. If it fails, the next one misses them again.
+    func annotate() async
+
+    /// Makes repairs that the last observation has offered. The journal has recorded each of them by now.
+    func repair(_ announced: [NodeProblem]) async
 
     /// Carries out a command for the servers of the node: `prepareNode`, `syncGroup`, `startMember` or
     /// `stopMember`.
@@ -53,6 +60,12 @@ package protocol Executor: Sendable {
 extension Executor {
     /// An executor whose data the agent finds on the disk.
     package var isOnlyWitnessOfData: Bool { false }
+
+    /// An executor that keeps no notes in its engine.
+    package func annotate() async {}
+
+    /// An executor that offers no repairs.
+    package func repair(_ announced: [NodeProblem]) async {}
 
     /// An executor that needs no address.
     package func serving(at address: String) -> any Executor { self }

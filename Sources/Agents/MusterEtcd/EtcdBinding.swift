@@ -16,7 +16,7 @@ package struct EtcdBinding: Hashable, Sendable {
     /// The value in etcd.
     package var text: String { "\(store) \(node)" }
 
-    init(node: String, store: StoreID) {
+    package init(node: String, store: StoreID) {
         self.node = node
         self.store = store
     }
@@ -33,7 +33,7 @@ package struct EtcdBinding: Hashable, Sendable {
 }
 
 /// Everything that agents have written to etcd about the current members.
-struct EtcdBindings: Sendable {
+package struct EtcdBindings: Sendable {
     static let bound = "members/"
     static let expected = "expected/"
     static let places = "reached/"
@@ -50,10 +50,8 @@ struct EtcdBindings: Sendable {
     /// Keys with invalid values.
     private(set) var invalid: [String] = []
 
-    init() {}
-
     /// - Parameter pairs: keys and values in etcd.
-    init(_ pairs: [(String, String)], prefix: String, members: [EtcdMember]) {
+    package init(_ pairs: [(String, String)], prefix: String, members: [EtcdMember]) {
         var expected: [String: EtcdBinding] = [:]
         for (key, value) in pairs where key.hasPrefix(prefix) {
             let name = key.dropFirst(prefix.count)

@@ -4,14 +4,11 @@ internal import MusterRuntime
 internal import Synchronization
 
 extension EtcdExecutor {
-    /// Reports it if etcd's member list does not lead to this member. The other members reach it by that
+    /// The problem if etcd's member list does not lead to this member. The other members reach it by that
     /// list, and etcd itself never updates the address in it.
-    func checkPeer(_ view: inout EtcdView) async {
-        guard let me = view.me,
-            let problem = await addressProblem(
-                of: me, among: view.members, hasLeader: view.own.leader != 0)
-        else { return }
-        view.problems.append(problem)
+    func problemOfAddress(in probe: EtcdProbe) async -> NodeProblem? {
+        guard let me = probe.members.first(where: { $0.id == probe.own.member }) else { return nil }
+        return await addressProblem(of: me, among: probe.members, hasLeader: probe.own.leader != 0)
     }
 
     /// The same through another member, for a server that does not answer. If it has swapped its address
@@ -112,7 +109,7 @@ extension EtcdExecutor {
 
     /// Whether the member's entry in the list may lead to this machine.
     private func mayLeadHere(_ me: EtcdMember, among members: [EtcdMember]) async -> Bool {
-        if state.withLock({ $0.goodPeers == me.peers }) { return true }
+        if memory.withLock({ $0.goodPeers == me.peers }) { return true }
         if me.peers.contains(options.peer) {
             await accept(me.peers)
             return true
@@ -151,7 +148,7 @@ extension EtcdExecutor {
 
     /// Notes that these URLs in the list lead to the server.
     private func accept(_ listed: [String]) async {
-        state.withLock { $0.goodPeers = listed }
+        memory.withLock { $0.goodPeers = listed }
         // Without the file, a later move is only reported.
         try? await BlockingThread.run { [folder, own = options.peer] () throws(LocalProblem) in
             try KnownAddress(in: folder.path).store(own, listed: listed)

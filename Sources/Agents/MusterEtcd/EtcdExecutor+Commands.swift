@@ -33,7 +33,9 @@ extension EtcdExecutor {
         if case .transferLeadership(let target) = command.action, view.report.leader == target {
             return .over(.succeeded(detail: "\(target) leads already"))
         }
-        let isValid = command.require.map { isInForce($0.version, view.members) }
+        let isValid = command.require.map { require in
+            memory.withLock { $0.isInForce(require.version, view.members) }
+        }
         return .seen(view.report, isInForce: isValid) { await self.propose(work, view) }
     }
 

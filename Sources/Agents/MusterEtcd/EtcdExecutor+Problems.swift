@@ -109,7 +109,7 @@ extension EtcdExecutor {
     /// the disk, and missing programs.
     func slowProblems(beside seen: NodeObservation) async -> [NodeProblem] {
         let moment = now
-        let last = state.withLock { $0.slow }
+        let last = memory.withLock { $0.slow }
         // Only the node's own server is asked for its roles, and only if it has just answered.
         let isAnswering = seen.member != nil && seen.engine?.cluster == folder.mark.engine
         if let last, moment - last.at < Self.slowInterval, last.wasAnswering || !isAnswering {
@@ -135,7 +135,7 @@ extension EtcdExecutor {
         if isAnswering {
             checks.problemOfRole = await EtcdLogin(options).problemOfRole(asking: client)
         }
-        state.withLock { [checks] in $0.slow = checks }
+        memory.withLock { [checks] in $0.slow = checks }
         return checks.problems(beside: seen)
     }
 

@@ -36,7 +36,6 @@ extension EtcdExecutor {
         }
         if isForeign || !members.contains(where: { $0.id == own.member }) { return }
         await note(own, mark, data)
-        await correctBindings(own, members, bindings)
     }
 
     /// The members and their bindings. A learner does not answer these requests, so others are
@@ -86,23 +85,6 @@ extension EtcdExecutor {
         try? await BlockingThread.run { [folder, new] () throws(LocalProblem) in
             try data.place(inUseBy: owner)?.note(in: folder.path)
             if new != mark { try folder.correct(mark, to: new) }
-        }
-    }
-
-    /// Removes bindings that were written by an agent at the wrong server. The member's own agent
-    /// then binds it.
-    private func correctBindings(
-        _ own: EtcdStatus, _ members: [EtcdMember], _ bindings: [UInt64: EtcdBinding]
-    ) async {
-        let identity = folder.mark.identity
-        for member in members {
-            guard let bound = bindings[member.id] else { continue }
-            let isWrong =
-                member.id == own.member
-                ? bound.node != identity.node.text : bound.store == identity.store
-            if !isWrong { continue }
-            // Impossible on a learner and without a leader. The next proof tries again.
-            try? await client.unbind(options.endpoint, options.prefix, member.id)
         }
     }
 }

@@ -1,5 +1,5 @@
 internal import MusterModel
-internal import MusterWire
+package import MusterWire
 
 /// A member in etcd's list.
 package struct EtcdMember: Hashable, Sendable {
@@ -10,7 +10,8 @@ package struct EtcdMember: Hashable, Sendable {
     package var clients: [String]
     package var isLearner: Bool
 
-    init(reading value: JSONValue) throws(JSONReadError) {
+    /// Reads an element of the list in etcd's answer.
+    package init(reading value: JSONValue) throws(JSONReadError) {
         var object = try value.object()
         id = try object.required("ID").integer()
         name = try object.member("name")?.string() ?? ""
@@ -18,6 +19,14 @@ package struct EtcdMember: Hashable, Sendable {
         clients = try object.member("clientURLs").map([String].init(reading:)) ?? []
         isLearner = try object.member("isLearner")?.bool() ?? false
     }
+
+    /// What Raft knows of a member.
+    struct Seat: Hashable, Sendable {
+        var id: UInt64
+        var isLearner: Bool
+    }
+
+    var seat: Seat { Seat(id: id, isLearner: isLearner) }
 
     /// The id as shown by etcd's tools and metrics.
     package var hex: String { String(id, radix: 16) }

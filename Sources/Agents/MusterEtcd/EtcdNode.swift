@@ -25,6 +25,8 @@ package final class EtcdNode: Executor {
 
     /// As `Executor` has it.
     package func observe() async throws(ExecutorProblem) -> NodeObservation {
+        // They are for the server that has answered before, and another one may listen now.
+        _ = etcd.takeNotes()
         let isRunning: Bool
         do throws(EtcdClient.Problem) {
             isRunning = try await prove() != nil
@@ -50,6 +52,9 @@ package final class EtcdNode: Executor {
         try checkSteadiness()
         return adapted(seen)
     }
+
+    /// As `Executor` has it.
+    package func annotate() async { await etcd.annotate() }
 
     /// The observation with what follows from the version and the voters.
     private func adapted(_ seen: NodeObservation) -> NodeObservation {

@@ -1,10 +1,10 @@
 internal import MusterModel
-internal import MusterWire
+package import MusterWire
 
 /// The status that a member reports about itself.
 ///
 /// etcd omits fields that are zero, false or empty.
-struct EtcdStatus: Hashable, Sendable {
+package struct EtcdStatus: Hashable, Sendable {
     var cluster: UInt64
     var member: UInt64
     var term: UInt64
@@ -22,7 +22,8 @@ struct EtcdStatus: Hashable, Sendable {
     /// alarms is not used, because it writes a Raft entry for each request.
     var errors: [String] = []
 
-    init(reading object: inout JSONObject) throws(JSONReadError) {
+    /// Reads etcd's answer.
+    package init(reading object: inout JSONObject) throws(JSONReadError) {
         var header = try object.required("header").object()
         cluster = try header.required("cluster_id").integer()
         member = try header.required("member_id").integer()

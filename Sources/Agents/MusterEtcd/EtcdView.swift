@@ -1,16 +1,14 @@
-internal import MusterModel
+package import MusterModel
 
 /// The result of one observation of etcd.
-struct EtcdView: Sendable {
+package struct EtcdView: Sendable {
     var own: EtcdStatus
     var members: [EtcdMember]
     var bindings: [UInt64: EtcdBinding]
-    var report: GroupReport
-    var problems: [NodeProblem]
-    /// For the agent's own log.
-    var remarks: [String] = []
+    package var report: GroupReport
+    package var problems: [NodeProblem]
     /// How often the cluster's data was restored from a backup.
-    var restores: UInt64 = 0
+    package var restores: UInt64 = 0
 
     /// The view of a member that is not the leader.
     init(
@@ -34,8 +32,8 @@ struct EtcdView: Sendable {
         return named ?? member.nameByID
     }
 
-    /// Changes the view to that of a member that is not the leader.
-    mutating func follow() {
+    /// Reports what every member knows.
+    private mutating func follow() {
         report = GroupReport(
             group: report.group,
             state: me?.isLearner ?? false ? .learner : own.leader == 0 ? .candidate : .follower,
@@ -116,43 +114,4 @@ extension EtcdMember {
     /// The node of a member that has no name of its own: none, one that Muster does not accept, or
     /// that of another member.
     var nameByID: NodeID { NodeID(unchecked: "member-" + hex) }
-}
-
-/// When each peer last answered this server, derived from the number of bytes received from it.
-///
-/// The counter grows with every answer to a Raft heartbeat, also in an idle cluster. (The metric of
-/// active peers shows connections and stays 1 for a peer that hangs.) The age is measured from the
-/// last observation before the counter grew, so it is never too low.
-struct EtcdContacts: Sendable {
-    private var peers: [String: Peer] = [:]
-    private var looked: Duration?
-
-    private struct Peer {
-        var bytes: String
-        var at: Duration?
-    }
-
-    private static let metric = "etcd_network_peer_received_bytes_total{From=\""
-
-    /// - Parameter metrics: the text of `/metrics`.
-    mutating func look(_ metrics: String, now: Duration) {
-        var seen: [String: Peer] = [:]
-        for line in metrics.split(separator: "\n") where line.hasPrefix(Self.metric) {
-            let rest = line.dropFirst(Self.metric.count)
-            guard let quote = rest.firstIndex(of: "\""), let space = rest.lastIndex(of: " ") else {
-                continue
-            }
-            let (id, bytes) = (String(rest[..<quote]), String(rest[rest.index(after: space)...]))
-            let old = peers[id]
-            let at = old.flatMap { $0.bytes == bytes ? $0.at : looked }
-            seen[id] = Peer(bytes: bytes, at: at)
-        }
-        peers = seen
-        looked = now
-    }
-
-    /// The longest possible time since the peer answered; nil if no answer was observed.
-    func age(of id: String, now: Duration) -> Duration? {
-        peers[id]?.at.map { max(.zero, now - $0) }
-    }
 }

@@ -120,6 +120,7 @@ extension Agent {
                     case .observe:
                         executor.learn { loop.surroundings }
                         tasks.addTask { await self.observe() }
+                    case .repair(let announced): tasks.addTask { await self.repair(announced) }
                     case .answer(let question): tasks.addTask { await self.answer(question) }
                     case .renewStore(let id): tasks.addTask { await self.renew(id) }
                     case .say(let level, let text): logger.log(level, text)
@@ -212,10 +213,11 @@ extension Agent {
             while mark != folder.mark { (mark, seen) = (folder.mark, try await look()) }
             if let engine = seen.engine?.cluster, let known = folder.mark.engine, engine != known {
                 seen.isForeign = true
-                seen.groups = []
+                (seen.groups, seen.repairs) = ([], [])
                 seen.problems = [strange(engine, known)]
-            } else if !seen.blank {
-                try await bind(seen)
+            } else {
+                if !seen.blank { try await bind(seen) }
+                await executor.annotate()
             }
             let prospect = await startCheck.prospect(of: executor, after: seen)
             seen.settings = prospect.settings ?? seen.settings
@@ -251,6 +253,11 @@ extension Agent {
             case .foreign(let reason): mailbox.send(.failed(.halted(reason)))
             }
         }
+    }
+
+    private func repair(_ announced: [NodeProblem]) async {
+        await executor.repair(announced)
+        mailbox.send(.repairEnded)
     }
 
     private func answer(_ question: StopQuestion) async {

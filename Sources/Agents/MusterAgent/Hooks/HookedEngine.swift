@@ -29,6 +29,12 @@ package struct HookedEngine: Executor {
     }
 
     /// As `Executor` has it.
+    package func annotate() async { await engine.annotate() }
+
+    /// As `Executor` has it.
+    package func repair(_ announced: [NodeProblem]) async { await engine.repair(announced) }
+
+    /// As `Executor` has it.
     package func carryOutHere(
         _ work: Work, progress: @escaping @Sendable (CopyProgress) -> Void
     ) async -> CommandOutcome {

@@ -21,6 +21,8 @@ package enum AgentInput: Sendable {
     case noteFailed(token: UInt64, reason: String)
     case observed(NodeObservation)
     case notObserved(NodeProblem)
+    /// The executor has ended `AgentEffect.repair`. The next observation shows the result.
+    case repairEnded
     /// The result of `AgentEffect.answer`.
     case answered(StopAnswer.Machine, EngineCheck?)
     /// The disk has another store than the one that was announced.
@@ -69,6 +71,8 @@ package enum AgentEffect: Sendable {
     case carryOut(Work)
     /// Observe the node's servers, and report the result.
     case observe
+    /// Let the executor make these repairs, and report their end.
+    case repair([NodeProblem])
     /// Find out whether the machine is shutting down, run the engine's own stop check if the
     /// question asks for that, and report both results.
     case answer(StopQuestion)

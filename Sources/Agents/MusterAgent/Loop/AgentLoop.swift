@@ -16,6 +16,7 @@ internal import MusterWire
 /// | `NodeAnnouncer` | How does the manager learn of this start and its groups? |
 /// | `GroupReporter`, `LeadershipCheck` | Which groups must be reported as facts? |
 /// | `ProblemReporter`, `InventoryReporter`, `SettingsReporter`, `SpaceReporter` | What else must be reported? |
+/// | `RepairGate` | Has the journal recorded the repair that the executor offers? |
 /// | `LinkWatch` | Which running members can the server not reach? |
 /// | `MembersView` | What has the manager published about the nodes? |
 /// | `IdentityCheck` | Does the manager still take this process for the node? |
@@ -79,6 +80,7 @@ package struct AgentLoop: Sendable {
     private var groupReporter = GroupReporter()
     private var leadershipCheck = LeadershipCheck()
     private var problemReporter = ProblemReporter()
+    private var repairGate = RepairGate()
     private var linkWatch = LinkWatch()
     private var inventoryReporter = InventoryReporter()
     private var settingsReporter = SettingsReporter()
@@ -166,6 +168,7 @@ package struct AgentLoop: Sendable {
         case .noteFailed(let token, let reason): finishNote(token, failure: reason)
         case .observed(let observation): handleObservation(observation)
         case .notObserved(let problem): handleFailedObservation(problem)
+        case .repairEnded: repairGate.finish()
         case .answered(let machine, let check):
             if stopAnswers.complete(machine, check) { heartbeatDue = now }
         case .diskReplaced(let reason):
@@ -443,7 +446,13 @@ package struct AgentLoop: Sendable {
             of: identity.node, unreached: observation.unreached, reached: observation.reached,
             among: members, now: now)
         reportProblems(
-            [brokenLinks].compactMap(\.self) + observation.problems, returned: linkWatch.returned)
+            [brokenLinks].compactMap(\.self) + observation.problems, repairs: observation.repairs,
+            returned: linkWatch.returned)
+        if phase == .working,
+            let repairs = repairGate.begin(observation.repairs, recorded: ownRecord?.problems ?? [])
+        {
+            effects.append(.repair(repairs))
+        }
         if let record = ownRecord {
             reportInventory(observation, ownRecord: record)
             settingsReporter.reportIfChanged(
@@ -462,7 +471,8 @@ package struct AgentLoop: Sendable {
         effects.logIfChanged("remarks", .notice, observation.remarks.joined(separator: "; "))
         effects.logIfChanged(
             "problems", .warning,
-            observation.problems.present.limited.map(\.sentence).joined(separator: "; "))
+            (observation.repairs + observation.problems.present).limited.map(\.sentence)
+                .joined(separator: "; "))
         // A single report may lack its view because the members were changing.
         let earlier = last?.groupsLedWithoutView ?? []
         let names = observation.groupsLedWithoutView.filter(earlier.contains).map(\.text)
@@ -528,13 +538,15 @@ package struct AgentLoop: Sendable {
             managerReadsDifferences: evidenceSender.managerReadsDifferences, &outbox)
     }
 
-    private mutating func reportProblems(_ problems: [NodeProblem], returned: [NodeID] = []) {
+    private mutating func reportProblems(
+        _ problems: [NodeProblem], repairs: [NodeProblem] = [], returned: [NodeID] = []
+    ) {
         let record = members.record(ofStore: identity)
         // A stopped server is no problem on a node that is not a member.
         let isMember = record?.needsItsServer ?? true
         problemReporter.note(
-            isMember ? problems : problems.filter { $0.code != .serverDown }, returned: returned,
-            now: now)
+            isMember ? problems : problems.filter { $0.code != .serverDown }, repairs: repairs,
+            returned: returned, now: now)
         guard
             let changed = problemReporter.problemsToPublish(
                 after: record?.problems ?? [], of: record?.store, now: now)

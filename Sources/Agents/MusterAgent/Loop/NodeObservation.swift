@@ -26,6 +26,8 @@ package struct NodeObservation: Hashable, Sendable {
     package var serverStart: UInt64?
     /// What is wrong with the node now.
     package var problems: [NodeProblem]
+    /// Further problems, which the executor would repair itself. `RepairGate` says when it may.
+    package var repairs: [NodeProblem] = []
     /// The other members that the node's server cannot reach now, whatever the reason is.
     package var unreached: [NodeID] = []
     /// The other members to which the node's server has a connection now, if the engine shows that.

@@ -7,9 +7,11 @@ package import MusterModel
 /// members view, so a lost message is repeated.
 ///
 /// A join may wait for the end of a problem that prevents the start of the server. So such a
-/// problem ends at once, and a problem of that kind which replaces it counts at once.
+/// problem ends at once, and a problem of that kind which replaces it counts at once. A repair waits for
+/// its announcement, so that counts and ends at once too.
 package struct ProblemReporter: Sendable {
     private var entries: [Entry] = []
+    private var repairs: [NodeProblem] = []
     private var firstSeenAt: Duration?
     /// The published list that the members view has not shown yet, and the store that the view had then.
     private var awaited: (problems: [NodeProblem], store: StoreID?, publishedAt: Duration)?
@@ -49,8 +51,15 @@ package struct ProblemReporter: Sendable {
     ///
     /// - Parameter returned: as `LinkWatch` has it. A report of broken links that names such a member ends
     ///   at once, and the report of the remaining links counts at once.
-    package mutating func note(_ problems: [NodeProblem], returned: [NodeID] = [], now: Duration) {
+    package mutating func note(
+        _ problems: [NodeProblem], repairs: [NodeProblem] = [], returned: [NodeID] = [],
+        now: Duration
+    ) {
         firstSeenAt = firstSeenAt ?? now
+        // A problem whose repair is tried again stays where it is in the list.
+        let known = repairs.filter { repair in entries.contains { $0.problem.isSame(as: repair) } }
+        self.repairs = repairs.filter { !known.contains($0) }
+        let problems = problems + known
         func isOutdated(_ entry: Entry) -> Bool {
             entry.problem.unreached.contains(where: returned.contains)
         }
@@ -98,8 +107,8 @@ package struct ProblemReporter: Sendable {
             awaited = nil
         }
         guard let firstSeenAt, now - firstSeenAt >= Self.debounceDelay else { return nil }
-        let lasting = entries.filter { now - $0.firstSeenAt >= Self.debounceDelay }.map(\.problem)
-            .limited
+        let settled = entries.filter { now - $0.firstSeenAt >= Self.debounceDelay }
+        let lasting = (repairs + settled.map(\.problem)).limited
         if lasting.areSame(as: known) { return nil }
         if let awaited, lasting.areSame(as: awaited.problems),
             now - awaited.publishedAt < Self.repeatInterval

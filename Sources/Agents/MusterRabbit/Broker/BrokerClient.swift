@@ -102,11 +102,10 @@ final class BrokerClient: Sendable {
         }
     }
 
-    /// The command with which a person calls a function of `BrokerModule` in this broker.
-    func command(calling expression: String) async throws(ErlangProblem) -> String {
+    /// The name of `BrokerModule` in this broker.
+    func module() async throws(ErlangProblem) -> String {
         let answer = try await call("module", .list([]))
-        let module = try Self.read { () throws(ErlangTerm.Mismatch) in try answer.string() }
-        return "\(node.rabbitmqctl) eval '\(module):\(expression).'"
+        return try Self.read { () throws(ErlangTerm.Mismatch) in try answer.string() }
     }
 
     /// A number that differs after each start of the broker.
@@ -220,7 +219,8 @@ final class BrokerClient: Sendable {
         try expectSuccess(try await call("give_up", .tuple(order)))
     }
 
-    /// Begins to give the streams that have lost a replica another one on these brokers.
+    /// Begins to give the streams that have lost a replica another one on these brokers, and ends the
+    /// losses that are made up.
     func makeUpStreams(on nodes: [NodeID]) async throws(ErlangProblem) {
         _ = try await call("make_up", .list(nodes.map { .text($0.text) }))
     }

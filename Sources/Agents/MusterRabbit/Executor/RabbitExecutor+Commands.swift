@@ -12,7 +12,7 @@ extension RabbitExecutor {
         guard let require = command.require, let group = command.group else {
             return .failed(.rejected, retryable: false, "the command has no preconditions")
         }
-        guard let queue = memory.withLock({ $0.name(of: group) }),
+        guard let queue = memory.withLock({ $0.queues.name(of: group) }),
             let change = QueueChange(command, of: queue, require)
         else { return .failed(.notLeader, "this broker has no member of the queue") }
         guard require.leader == options.node else {

@@ -4,10 +4,7 @@ internal import MusterRuntime
 internal import MusterWire
 internal import Synchronization
 
-// Which disk the broker has, and on which one its members of queues are.
-//
-// All agents must report one version of a queue's members alike, and they take the disks from the records.
-// So the record of a broker stays as it is while any queue has a member on that broker.
+// What the folder of the broker holds, and whether it is still the same disk.
 
 extension RabbitExecutor {
     /// Notices a broker that was reset while the agent's files stayed. Its queues may have their messages
@@ -15,7 +12,7 @@ extension RabbitExecutor {
     /// Khepri.
     func checkDisk(_ sight: BrokerSight) throws(ExecutorProblem) {
         let mark = folder.mark
-        if renewed.withLock({ $0 != mark.identity }) {
+        if memory.withLock({ $0.renewed != mark.identity }) {
             guard let known = mark.member, let disk = sight.disk, disk != known else { return }
             do throws(LocalProblem) {
                 let isMoved = (StoreID(hex: known) == nil) != (StoreID(hex: disk) == nil)
@@ -23,7 +20,7 @@ extension RabbitExecutor {
                     return try folder.rebindStore(to: mark.engine, as: disk)
                 }
                 let new = try folder.renew()
-                renewed.withLock { $0 = new }
+                memory.withLock { $0.renewed = new }
             } catch {
                 throw Self.problemOfFiles(error)
             }
@@ -58,8 +55,12 @@ extension RabbitExecutor {
     /// Notices that the folder of a stopped broker was emptied, while the agent's files stayed.
     func checkData() async throws(ExecutorProblem) {
         let mark = folder.mark
-        guard await holdsNoData else { return startWithFiles.withLock { $0 = mark.identity } }
-        guard mark.hasData || startWithFiles.withLock({ $0 == mark.identity }) else { return }
+        guard await holdsNoData else {
+            return memory.withLock { $0.startWithFiles = mark.identity }
+        }
+        guard mark.hasData || memory.withLock({ $0.startWithFiles == mark.identity }) else {
+            return
+        }
         throw .replaced("the folder of the broker does not contain its data any more")
     }
 
@@ -92,77 +93,6 @@ extension RabbitExecutor {
                     "stop the agent, move muster-node and muster-journal into the folder above, "
                     + "let the agent write there, and start it")
         ]
-    }
-
-    /// Records this disk in RabbitMQ. Members that were on another disk are not on this one, whatever
-    /// the broker has made of them, so they have to leave their queues first.
-    ///
-    /// - Returns: the disk on which each broker has its members.
-    func recordDisk(
-        _ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>
-    ) async -> SortedMap<NodeID, StoreID> {
-        let (own, store) = (options.node, folder.mark.identity.store)
-        var disks = disks(sight, roster)
-        var isNew = false
-        if let known = disks[own] {
-            // Without a majority, RabbitMQ takes long to refuse a write that can wait.
-            if known == store, !sight.hasMajority(seenBy: own) { return disks }
-            isNew = known != store && !isRecordFromBackup(sight, roster)
-        }
-        if isNew, !sight.queues.isEmpty { return disks }
-        let edits = edits(sight, roster)
-        do throws(ErlangProblem) {
-            if isNew {
-                guard try await client.record(edits, forNewDiskOf: own) else { return disks }
-            } else if !edits.isEmpty {
-                try await client.record(edits)
-            }
-            disks[own] = store
-        } catch {
-            // The next observation tries again.
-        }
-        return disks
-    }
-
-    /// The disk on which each broker has its members. If the record of this broker is missing, the disk
-    /// that Muster knows of its members counts.
-    func disks(
-        _ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>
-    ) -> SortedMap<NodeID, StoreID> {
-        var disks = sight.records.disks { roster[$0]?.store }
-        if disks[options.node] == nil, let known = roster[options.node], known.hasQueue {
-            let store = known.groups.lazy.compactMap(\.store).first ?? known.store
-            if store != folder.mark.identity.store { disks[options.node] = store }
-        }
-        return disks
-    }
-
-    /// The brokers whose members were on another disk than their present one.
-    func brokersOnNewDisks(
-        _ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>
-    ) -> [NodeID] {
-        disks(sight, roster).filter { roster[$0.key]?.store != $0.value }.map(\.key)
-    }
-
-    /// What has to be written so that all agents know this disk.
-    func edits(
-        _ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>
-    ) -> [DiskRecords.Edit] {
-        // A broker that is reset leaves RabbitMQ's cluster for a while, and stays in its queues.
-        let staying = roster.filter { $0.value.membership != .removed }.map(\.key)
-        return sight.records.edits(
-            recording: folder.mark.identity.store, of: options.node, among: sight.nodes + staying
-        ) { roster[$0]?.store }
-    }
-
-    /// Whether a record that names another disk must have come from a backup. A store is bound to the
-    /// broker's data only when it is the recorded one.
-    private func isRecordFromBackup(
-        _ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>
-    ) -> Bool {
-        let (own, mark) = (options.node, folder.mark)
-        return !sight.records.isUpgraded(own) && mark.member != nil && mark.member == sight.disk
-            && roster[own]?.store == mark.identity.store && roster[own]?.refusal == nil
     }
 
     /// Whether no broker has used the disk yet.

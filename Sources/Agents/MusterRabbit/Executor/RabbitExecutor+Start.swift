@@ -29,7 +29,7 @@ extension RabbitExecutor {
         do throws(ErlangProblem) {
             let sight = await sight()
             if let sight, try await recordedDisk(sight) == store, sight.nodes.count > 1 {
-                refusedStart.withLock { $0 = nil }
+                memory.withLock { $0.refusedStart = nil }
                 if sight.ownGroups.contains(where: \.isReset) {
                     try await client.joinStreamCoordinator()
                 }
@@ -57,10 +57,7 @@ extension RabbitExecutor {
                 try await client.join(other.node)
             }
             // The broker has the records of the cluster now.
-            guard
-                await recordDisk(try await client.look(), try await members())[options.node]
-                    == store
-            else { throw .failed("its new disk is not recorded in RabbitMQ yet") }
+            try await recordDisk()
             try await client.joinStreamCoordinator()
             return .succeeded(detail: "the broker runs")
         } catch {
@@ -68,10 +65,17 @@ extension RabbitExecutor {
         }
     }
 
+    private func recordDisk() async throws(ErlangProblem) {
+        let disks = try await disks(client.look())
+        var isRecorded = disks.stores[options.node] == folder.mark.identity.store
+        if let note = disks.missingNote, await write(note) { isRecorded = true }
+        if !isRecorded { throw .failed("its new disk is not recorded in RabbitMQ yet") }
+    }
+
     /// Why the broker was not started on this disk.
     var problemOfEarlierDisk: NodeProblem? {
         let store = folder.mark.identity.store
-        return refusedStart.withLock { $0?.store == store ? $0?.problem : nil }
+        return memory.withLock { $0.problemOfEarlierDisk(than: store) }
     }
 
     /// Takes what the cluster knows of an earlier disk out of it. That disk may only be unmounted, so
@@ -92,7 +96,7 @@ extension RabbitExecutor {
         let problem =
             copies.problemOfEarlierDisk(accepting: risks, in: folder.mark.cluster)
             ?? copies.problemOfCopies(onStopped: stopped)
-        refusedStart.withLock { $0 = problem.map { (store, $0) } }
+        memory.withLock { $0.refusedStart = problem.map { (store, $0) } }
         if let problem { throw .failed(problem.sentence) }
         if willJoin { try await client(of: other.node).checkAdmission(of: own) }
         try await client(of: other.node).giveUp(copies)
@@ -108,9 +112,8 @@ extension RabbitExecutor {
         async throws(ErlangProblem) -> [NodeID]
     {
         let roster = try await members()
-        let excluded =
-            [options.node, other.node] + other.sight.connected
-            + brokersOnNewDisks(other.sight, roster)
+        let disks = BrokerDisks(sight: other.sight, roster: roster, mark: folder.mark)
+        let excluded = [options.node, other.node] + other.sight.connected + disks.brokersOnNewDisks
         return roster.values.filter { $0.liveness == .up && $0.membership != .removed }
             .map(\.node).filter { !excluded.contains($0) }
     }
@@ -123,7 +126,8 @@ extension RabbitExecutor {
         let departing = roster.values.filter {
             [.leaving, .removing, .removed].contains($0.membership)
         }
-        let unexpected = departing.map(\.node) + brokersOnNewDisks(other.sight, roster)
+        let disks = BrokerDisks(sight: other.sight, roster: roster, mark: folder.mark)
+        let unexpected = departing.map(\.node) + disks.brokersOnNewDisks
         let stopped = try await client(of: other.node).lockedOut(
             by: options.node, unexpected: unexpected)
         guard let first = stopped.first else { return }
@@ -152,7 +156,11 @@ extension RabbitExecutor {
 
     /// The disk on which this broker has its members, as a broker knows it.
     func recordedDisk(_ sight: BrokerSight) async throws(ErlangProblem) -> StoreID? {
-        disks(sight, try await members())[options.node]
+        try await disks(sight).stores[options.node]
+    }
+
+    private func disks(_ sight: BrokerSight) async throws(ErlangProblem) -> BrokerDisks {
+        BrokerDisks(sight: sight, roster: try await members(), mark: folder.mark)
     }
 
     /// Whether members that RabbitMQ has on this broker are not on this disk.
@@ -200,7 +208,7 @@ extension RabbitExecutor {
         let client = client(of: other)
         for _ in 0..<5 {
             try await leave(other, isRunning: isRunning)
-            let edits = edits(try await client.look(), try await members())
+            let edits = try await disks(client.look()).edits
             if try await client.record(edits, forNewDiskOf: options.node) { return }
             // After a cancellation, the remaining attempts come at once.
             try? await Task.sleep(for: .milliseconds(300))

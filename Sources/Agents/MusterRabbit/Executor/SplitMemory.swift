@@ -13,10 +13,16 @@ final class SplitMemory: Sendable {
     static let fileName = "muster-split"
 
     private let folder: NodeFolder
-    private let state: Mutex<(split: MetadataSplit?, note: Note, saved: Note)>
-    /// The queues of the broker when it last shared its metadata.
-    private let sharedQueues = Mutex<[QueueName]>([])
-    private let nextRoutineComparison = Mutex(Duration.zero)
+    private let state: Mutex<State>
+
+    private struct State {
+        var split: MetadataSplit?
+        var note: Note
+        var saved: Note
+        /// The queues of the broker when it last shared its metadata.
+        var sharedQueues: [QueueName] = []
+        var nextRoutineComparison = Duration.zero
+    }
 
     /// The content of the file.
     fileprivate struct Note: Hashable, Sendable {
@@ -39,7 +45,7 @@ final class SplitMemory: Sendable {
         // Without a readable file, the next answer of the broker tells.
         let line = try? LocalFile.read(folder.path + "/" + Self.fileName, max: 64 * 1024)
         let note: Note = line.flatMap { SummedLine.decode($0[...]) } ?? Note()
-        state = Mutex((nil, note, note))
+        state = Mutex(State(note: note, saved: note))
     }
 
     /// The last answer that this process has got; nil if the brokers shared their metadata.
@@ -59,9 +65,9 @@ final class SplitMemory: Sendable {
 
     /// True at the first call, and then once a minute. Sides that a restart has linked may give no other sign.
     func beginsRoutineComparison(at now: Duration) -> Bool {
-        nextRoutineComparison.withLock { due in
-            if now < due { return false }
-            due = now + .seconds(60)
+        state.withLock { state in
+            if now < state.nextRoutineComparison { return false }
+            state.nextRoutineComparison = now + .seconds(60)
             return true
         }
     }
@@ -73,7 +79,7 @@ final class SplitMemory: Sendable {
 
     /// Notes an observation in which all running brokers share their metadata.
     func remember(shared queues: [QueueName]) {
-        sharedQueues.withLock { $0 = queues }
+        state.withLock { $0.sharedQueues = queues }
         remember(nil)
     }
 
@@ -81,7 +87,7 @@ final class SplitMemory: Sendable {
         var split = split
         // A harm has only the beginning of a long name.
         split?.olderQueues = Set(
-            sharedQueues.withLock { $0 }.map { $0.group.text.cut(toBytes: 100) })
+            state.withLock { $0.sharedQueues }.map { $0.group.text.cut(toBytes: 100) })
         var note = Note(losses: split?.losses ?? [], unsharedNames: split?.ownQueueNames ?? [])
         if !note.unsharedNames.isEmpty { note.peers = peers }
         if !note.losses.isEmpty { note.disk = folder.mark.identity.store }

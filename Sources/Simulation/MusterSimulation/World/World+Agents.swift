@@ -183,7 +183,7 @@ extension World {
             nodes[index].identity = identity
             give(index, .storeRenewed(id, identity), in: dice.time(1, 8))
         // Engines of this world are never restored from a backup.
-        case .rebindStore: break
+        case .rebindStore, .repair: break
         case .say(_, let text): tell("\(nodes[index].identity.node) says: \(text)")
         case .ended where !isCalm:
             // A node that has left stays away until the faults have stopped or somebody starts it.

@@ -36,9 +36,8 @@ struct PartialFailure {
     /// The groups of the broker, with a report about each member that could be seen.
     func observation(
         of members: SurvivingMembers, on disks: SortedMap<NodeID, StoreID>,
-        after memory: inout QueueMemory
+        after memory: inout QueueMemory, now: Duration
     ) -> NodeObservation {
-        let now = RabbitExecutor.now
         memory.note(members.queues, now: now)
         let reports = members.queues.compactMap {
             memory.report($0, disks, own: own, permitsChange: false, now: now)

@@ -5,32 +5,37 @@ internal import MusterWire
 ///
 /// The advice calls a function of `BrokerModule`, which checks that the repair is still safe.
 struct CoordinatorDiagnosis {
-    let context: BrokerContext
+    let probe: BrokerProbe
 
-    func problems() async -> [NodeProblem] {
-        await lostMajority() + secondCoordinator() + forgottenStreams()
+    var problems: [NodeProblem] { lostMajority() + secondCoordinator() + forgottenStreams() }
+
+    /// Whether an advice has to call `BrokerModule`.
+    var hasFault: Bool {
+        lostMembers != nil
+            || !probe.sight.defects.isDisjoint(with: [.secondCoordinator, .forgottenStream])
     }
 
-    /// Reports a stream coordinator without a majority, if none of its missing members can return.
-    private func lostMajority() async -> [NodeProblem] {
-        guard let group = context.sight.ownGroups.first(where: { $0.kind == .streamCoordinator }),
+    /// The missing members of a coordinator without a majority, if none of them can return.
+    var lostMembers: [NodeID]? {
+        guard let group = probe.sight.ownGroups.first(where: { $0.kind == .streamCoordinator }),
             group.applied.count < Int(group.needed), group.silent.isEmpty,
-            context.isReporter(among: group.applied.keys.sorted())
-        else { return [] }
+            probe.isReporter(among: group.applied.keys.sorted())
+        else { return nil }
         let missing = group.members.filter { group.applied[$0] == nil }
+        let onNewDisks = probe.disks.brokersOnNewDisks
         let areLost = missing.allSatisfy { node in
-            if context.onNewDisks.contains(node) || !context.sight.nodes.contains(node) {
-                return true
-            }
-            guard let record = context.roster[node] else { return false }
+            if onNewDisks.contains(node) || !probe.sight.nodes.contains(node) { return true }
+            guard let record = probe.roster[node] else { return false }
             return record.membership == .removed
                 || record.problems.contains { $0.isOf(.coordinatorDataLost) }
         }
-        let names = missing.map { "\"\($0)\"" }.joined(separator: ", ")
-        // The next observation asks again.
-        guard areLost, let canShrink = try? await context.client.canShrinkCoordinator(),
-            let command = try? await context.client.command(
-                calling: "shrink_coordinator([\(names)])")
+        return areLost ? missing : nil
+    }
+
+    private func lostMajority() -> [NodeProblem] {
+        guard let names = lostMembers?.map({ "\"\($0)\"" }).joined(separator: ", "),
+            let canShrink = probe.canShrinkCoordinator,
+            let command = probe.command(calling: "shrink_coordinator([\(names)])")
         else { return [] }
         let lastResort =
             canShrink
@@ -45,10 +50,9 @@ struct CoordinatorDiagnosis {
         ]
     }
 
-    private func secondCoordinator() async -> [NodeProblem] {
-        // The next observation asks again.
-        guard context.sight.defects.contains(.secondCoordinator),
-            let command = try? await context.client.command(calling: "unite_coordinators()")
+    private func secondCoordinator() -> [NodeProblem] {
+        guard probe.sight.defects.contains(.secondCoordinator),
+            let command = probe.command(calling: "unite_coordinators()")
         else { return [] }
         return [
             NodeProblem(
@@ -60,10 +64,9 @@ struct CoordinatorDiagnosis {
         ]
     }
 
-    private func forgottenStreams() async -> [NodeProblem] {
-        // The next observation asks again.
-        guard context.sight.defects.contains(.forgottenStream),
-            let command = try? await context.client.command(calling: "restore_streams()")
+    private func forgottenStreams() -> [NodeProblem] {
+        guard probe.sight.defects.contains(.forgottenStream),
+            let command = probe.command(calling: "restore_streams()")
         else { return [] }
         return [
             NodeProblem(
