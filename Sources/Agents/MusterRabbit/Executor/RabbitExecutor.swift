@@ -87,23 +87,34 @@ package final class RabbitExecutor: Executor {
         probe.split = split
         probe.isBeingStarted = starting.withLock { $0 != nil }
 
-        // The next probe repeats each question that fails here. In maintenance no member runs.
         let overdue = memory.withLock { $0.queues.overdue(now: probe.now) }
+        // In maintenance no member runs.
         if !overdue.isEmpty, !sight.isInMaintenance {
-            probe.emptyQueues = try? await client.emptyQueues(among: overdue)
+            probe.emptyQueues = await ifAnswered { try await client.emptyQueues(among: overdue) }
         }
         let coordinator = CoordinatorDiagnosis(probe: probe)
         if coordinator.lostMembers != nil {
-            probe.canShrinkCoordinator = try? await client.canShrinkCoordinator()
+            probe.canShrinkCoordinator = await ifAnswered {
+                try await client.canShrinkCoordinator()
+            }
         }
         if let broker = probe.abandonedBroker {
-            probe.queuesOfAbandoned = try? await client.lastCopies(on: broker, returns: false)
+            probe.queuesOfAbandoned = await ifAnswered {
+                try await client.lastCopies(on: broker, returns: false)
+            }
         }
         if coordinator.hasFault || probe.emptyQueues != nil || probe.queuesOfAbandoned != nil {
-            probe.module = try? await client.module()
+            probe.module = await ifAnswered { try await client.module() }
         }
-        if !probe.missingGroups.isEmpty { probe.witnesses = try? await client.witnesses() }
+        if !probe.missingGroups.isEmpty {
+            probe.witnesses = await ifAnswered { try await client.witnesses() }
+        }
         return probe
+    }
+
+    private func ifAnswered<Answer>(_ question: () async throws -> Answer?) async -> Answer? {
+        // The next probe repeats a question that fails here.
+        try? await question()
     }
 
     /// The broker measures its queues beside the observations, which must not be late.
