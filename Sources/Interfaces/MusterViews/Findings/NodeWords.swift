@@ -86,7 +86,7 @@ struct NodeWords {
                     + "again as a new one, starts its server, and lets it copy the data of the others"
             )
         case .ownDiskWithoutData:
-            Wording("voter \(node) has started on its own disk, but without its data", requests)
+            Wording("member \(node) has started on its own disk, but without its data", requests)
         case .emptyDiskOfUnknownMember(let group, let role): emptyDisk(in: group, role)
         case .overruled:
             Wording(

@@ -18,7 +18,7 @@ struct FailedDisks: ComponentWithAllocator {
     func hasFailedDisk(_ node: NodeID) -> Bool {
         guard let nodeState = nodes[node] else { return false }
         if case .lostEntries = cluster.disk(of: nodeState) { return true }
-        return cluster.hasRejoinedWithRemovedDisk(nodeState) || isVoterWithoutData(nodeState)
+        return cluster.hasRejoinedWithRemovedDisk(nodeState) || isMemberWithoutData(nodeState)
     }
 
     /// The replacement of the node by itself.
@@ -40,9 +40,9 @@ struct FailedDisks: ComponentWithAllocator {
         return adviser.addingOverride(.protected, in: request)
     }
 
-    /// Whether a voter has restarted on the same disk but without its data, and is not catching up.
+    /// Whether a member has restarted on the same disk but without its data, and is not catching up.
     /// This happens if the disk was rolled back to a time before the node joined.
-    func isVoterWithoutData(_ nodeState: NodeState) -> Bool {
+    func isMemberWithoutData(_ nodeState: NodeState) -> Bool {
         let node = nodeState.identity.node
         // Require a restart on this disk. A node that has joined during its first run has data by
         // now, but its announcement still describes an empty disk.
@@ -72,7 +72,9 @@ struct FailedDisks: ComponentWithAllocator {
             return false
         }
         return cluster.groups(of: node).contains { group in
-            cluster.isVoter(node, in: group) && cluster.isMember(nodeState.identity, of: group)
+            // A learner that is being added has no data yet.
+            (cluster.isVoter(node, in: group) || seats[node, group] == nil)
+                && cluster.isMember(nodeState.identity, of: group)
                 && !hasData(of: group)
                 && !cluster.inspection(evidence: adviser.reports, at: now).isHealthyMember(
                     node, in: group)

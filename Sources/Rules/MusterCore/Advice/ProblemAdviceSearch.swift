@@ -96,7 +96,7 @@ struct ProblemAdviceSearch {
             return requestOrRemedies(for: Advice(.remove(node: node), to: "remove \(node.text)"))
         }
         guard
-            FailedDisks(adviser).isVoterWithoutData(nodeState)
+            FailedDisks(adviser).isMemberWithoutData(nodeState)
                 || cluster.awaitsReplacementByRequest(node)
         else { return [] }
         if !cluster.isPlaced {

@@ -117,6 +117,15 @@ package struct CopyRebuilding: RuleComponent {
     private func isRebuildingCopy(_ groups: ProtectedGroups, on lagging: [NodeID]) -> Bool {
         groups.lacksCopies && !groups.outlivesRemoval && !DeliberateBug.copiesNotAwaited.isOn
             && lagging.contains { nodes[$0].map(isRunningAndNotLeaving) ?? false }
+            && !hasLostItsSource(groups)
+    }
+
+    /// Whether nothing is left to copy from: no copy works, and a person has given up the last one by name.
+    private func hasLostItsSource(_ groups: ProtectedGroups) -> Bool {
+        groups.copies.isEmpty
+            && groups.behind.contains {
+                nodes[$0]?.lastCopies?.risks.covers(groups.harm(.majority)) == true
+            }
     }
 
     private func isRunningAndNotLeaving(_ nodeState: NodeState) -> Bool {

@@ -103,6 +103,11 @@ extension World {
 
     private mutating func mount(_ image: NodeDisks.Image, on index: Int) {
         let identity = image.identity
+        // A disk gets its id at the first start of an agent, so an empty one from before that has none.
+        if identity.start.value == 0, image.servers.values.allSatisfy({ $0.log == nil }) {
+            tell("\(identity.node) gets its disk as it was before its first start")
+            return replaceDisk(index)
+        }
         tell(
             "\(identity.node) gets the disk \(identity.store) as it was at start \(identity.start)")
         nodes[index].identity = identity
