@@ -25,7 +25,7 @@ package struct InputLedger: Sendable {
     /// The inputs to consider, oldest first.
     private(set) var queue = InputQueue<Entry>()
     /// The considered inputs that are not covered yet, in the order in which they were considered.
-    private(set) var waiting: [Entry] = []
+    private(set) var waiting = InputQueue<Entry>()
     /// For each input partition, the offset after the last considered input.
     private var considered: SortedMap<TopicPartition, Offset>
     /// For each input partition, the offset before which a checkpoint covers every input.
@@ -87,10 +87,10 @@ package struct InputLedger: Sendable {
     /// - Returns: their number.
     package mutating func requeueWaiting() -> Int {
         considered = settled
-        let returned = waiting.filter {
+        let returned = waiting.all.filter {
             !DeliberateBug.undecidedInputsForgotten.isOn || $0.decision != nil
         }
-        waiting = []
+        waiting = InputQueue()
         queue.prepend(returned)
         return returned.count
     }
@@ -98,8 +98,17 @@ package struct InputLedger: Sendable {
     // MARK: Covering
 
     /// Forgets the waiting inputs before the offsets of the confirmed state.
+    ///
+    /// These are nearly always the oldest ones. The others are only looked at, because a move of all
+    /// waiting inputs would cost more than the decision.
     package mutating func forgetInputs(coveredByJournal next: SortedMap<TopicPartition, Offset>) {
-        waiting.removeAll { $0.position.offset < next[$0.position.partition] ?? .zero }
+        func isCovered(_ position: Position) -> Bool {
+            position.offset < next[position.partition] ?? .zero
+        }
+        while !waiting.isEmpty, isCovered(waiting[0].position) { waiting.removeFirst(1) }
+        let rest = waiting.all
+        guard rest.indices.contains(where: { isCovered(rest[$0].position) }) else { return }
+        waiting.removeAll { isCovered($0.position) }
     }
 
     /// Forgets the waiting inputs before the offsets of a checkpoint.
@@ -130,7 +139,7 @@ package struct InputLedger: Sendable {
         }
         if waiting.isEmpty { return positions }
         let tokens = Set<UInt64?>(window.inFlight.map { $0.token })
-        for entry in waiting
+        for entry in waiting.all
         where tokens.contains(entry.decision) || tokens.contains(entry.precedingDecision) {
             positions.append(entry.position)
         }
@@ -154,8 +163,8 @@ package struct InputLedger: Sendable {
     /// Gives up all queued and waiting inputs, and keeps this manager's checkpoints before them.
     package mutating func leaveEverythingToOtherManager() {
         leaveQueueToOtherManager()
-        for entry in waiting { leaveToOtherManager(entry.position) }
-        (waiting, considered, settled) = ([], SortedMap(), SortedMap())
+        for entry in waiting.all { leaveToOtherManager(entry.position) }
+        (waiting, considered, settled) = (InputQueue(), SortedMap(), SortedMap())
     }
 
     /// Forgets the inputs of partitions that this manager no longer owns.
@@ -176,7 +185,7 @@ package struct InputLedger: Sendable {
 
     /// - Parameter next: the offsets that the confirmed state covers.
     package func violations(coveredByJournal next: SortedMap<TopicPartition, Offset>) -> [String] {
-        let waiting = self.waiting.map(\.position)
+        let waiting = self.waiting.all.map(\.position)
         var found: [String] = []
         for (partition, offset) in considered {
             let lastWaiting = waiting.last { $0.partition == partition }
