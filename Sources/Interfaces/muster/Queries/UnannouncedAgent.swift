@@ -59,9 +59,11 @@ struct UnannouncedAgent {
         var last: [Key: UnannouncedAgent] = [:]
         for number in try await query.log.partitions(of: .events)
         where only == nil || number % shares == only {
-            try await query.log.read(TopicPartition(.events, number), since: since) { record in
+            let place = TopicPartition(.events, number)
+            try await query.log.readInPlace(place, since: since) { batch, index in
+                let record = batch[index]
                 // Unreadable inputs are in quarantine.
-                guard let message = try? inputs.read(record).message,
+                guard mayHaveProblems(record), let message = try? inputs.read(batch, index).message,
                     case .fact(.groupObserved(let report)) = message.content,
                     let problems = report.problems
                 else { return }
@@ -73,6 +75,14 @@ struct UnannouncedAgent {
         }
         return last.values.filter { !$0.problems.isEmpty }.sorted {
             ($0.cluster, $0.identity.node, $0.heard) < ($1.cluster, $1.identity.node, $1.heard)
+        }
+    }
+
+    /// Whether the record has the name of that field. The reports of many groups are expensive to parse.
+    private static func mayHaveProblems(_ record: RecordView) -> Bool {
+        guard let value = record.value else { return false }
+        return value.indices.contains {
+            value[$0] == UInt8(ascii: "p") && value[$0...].starts(with: "problems".utf8)
         }
     }
 

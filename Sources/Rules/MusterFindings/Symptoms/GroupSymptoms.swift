@@ -75,19 +75,23 @@ struct GroupSymptoms {
     }
 
     var symptomsOfWeaknesses: [Symptom] {
-        let all = state.groups.flatMap { id, group -> [Symptom?] in
+        // A symptom is large and most groups have none, so nothing is stored for those.
+        var found: [Symptom] = []
+        func add(_ symptom: Symptom?) { if let symptom { found.append(symptom) } }
+        for (id, group) in state.groups {
             guard group.configuration != nil else {
-                return [symptom(.leaderUnknown, id, .membersUnknown, .notice)]
+                add(symptom(.leaderUnknown, id, .membersUnknown, .notice))
+                continue
             }
-            return [
-                symptomOfDeletion(of: id, group),
-                group.leader == nil ? symptom(.leaderUnknown, id, .noKnownLeader) : nil,
-                symptomOfVoterCount(of: id, group), symptomOfVoterHealth(of: id, group),
-                symptomOfElections(in: id, group), symptomOfCriticalZone(of: id, group),
-                symptomOfMissingEvidence(of: id),
-            ]
+            add(symptomOfDeletion(of: id, group))
+            if group.leader == nil { add(symptom(.leaderUnknown, id, .noKnownLeader)) }
+            add(symptomOfVoterCount(of: id, group))
+            add(symptomOfVoterHealth(of: id, group))
+            add(symptomOfElections(in: id, group))
+            add(symptomOfCriticalZone(of: id, group))
+            add(symptomOfMissingEvidence(of: id))
         }
-        return Self.mergedAcrossGroups(all.compactMap(\.self)).map(completed)
+        return Self.mergedAcrossGroups(found).map(completed)
     }
 
     /// Adds what is too expensive to find for each of many groups.
