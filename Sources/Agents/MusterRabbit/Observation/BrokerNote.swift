@@ -1,5 +1,3 @@
-package import MusterModel
-
 /// Something that agents keep in RabbitMQ for each other. It changes no queue and no member.
 package enum BrokerNote: Hashable, Sendable {
     case disks([DiskRecords.Edit])
