@@ -35,6 +35,7 @@ package struct CopyRebuilding: RuleComponent {
             // Refuse even if the lagging copy is on the departing node itself. The report may be
             // outdated: that copy may have caught up, and the group may now rely on it.
             .filter { isRebuildingCopy($0, on: $0.behind.filter(isAwaited)) }
+            .filter { !hasLostItsSource($0) }
             // Classify the harm as the loss of a majority. A request can then accept the harm only
             // by naming the group.
             .map { $0.harm(.majority) }.filter { !departingDisk.risks.covers($0) }
@@ -117,7 +118,6 @@ package struct CopyRebuilding: RuleComponent {
     private func isRebuildingCopy(_ groups: ProtectedGroups, on lagging: [NodeID]) -> Bool {
         groups.lacksCopies && !groups.outlivesRemoval && !DeliberateBug.copiesNotAwaited.isOn
             && lagging.contains { nodes[$0].map(isRunningAndNotLeaving) ?? false }
-            && !hasLostItsSource(groups)
     }
 
     /// Whether nothing is left to copy from: no copy works, and a person has given up the last one by name.

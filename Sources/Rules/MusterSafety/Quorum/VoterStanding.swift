@@ -47,7 +47,7 @@ enum VoterStanding: Equatable {
         let leader = group.reports.acceptedLeader(of: voter)?.leader
         switch report.state {
         case .stopped:
-            self = group.hasLeaderReached(voter, after: report.heard.appended) ? .overdue : .failed
+            self = group.mayHaveStarted(voter, after: report.heard.appended) ? .overdue : .failed
         case .candidate: self = .leaderless
         case .leader where leader == nil: self = .unconfirmedLeader
         case .leader, .follower, .learner: self = .led(by: leader)
@@ -57,7 +57,16 @@ enum VoterStanding: Equatable {
 
 extension ObservedGroup {
     /// A server may have started again since its last report. Two stops at different times are no loss.
-    fileprivate func hasLeaderReached(_ voter: NodeID, after moment: Timestamp) -> Bool {
+    fileprivate func mayHaveStarted(_ voter: NodeID, after moment: Timestamp) -> Bool {
+        hasLeaderReached(voter, after: moment) || wasSeenForPermit(voter, after: moment)
+    }
+
+    private func wasSeenForPermit(_ voter: NodeID, after moment: Timestamp) -> Bool {
+        guard let permits = nodes[voter]?.permits, permits.run != nil else { return false }
+        return permits.watchedSince > moment
+    }
+
+    private func hasLeaderReached(_ voter: NodeID, after moment: Timestamp) -> Bool {
         guard let latest = latestLeaderReport, latest.view.confirmed,
             let age = view(of: voter)?.contactAge
         else { return false }
