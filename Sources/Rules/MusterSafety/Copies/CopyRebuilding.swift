@@ -117,7 +117,7 @@ package struct CopyRebuilding: RuleComponent {
 
     private func isRebuildingCopy(_ groups: ProtectedGroups, on lagging: [NodeID]) -> Bool {
         groups.lacksCopies && !groups.outlivesRemoval && !DeliberateBug.copiesNotAwaited.isOn
-            && lagging.contains { nodes[$0].map(isRunningAndNotLeaving) ?? false }
+            && lagging.contains { nodes[$0].map(isExpectedToCatchUp) ?? false }
     }
 
     /// Whether nothing is left to copy from: no copy works, and a person has given up the last one by name.
@@ -128,7 +128,20 @@ package struct CopyRebuilding: RuleComponent {
             }
     }
 
+    /// A permitted restart only interrupts the copying.
+    private func isExpectedToCatchUp(_ nodeState: NodeState) -> Bool {
+        isRunningAndNotLeaving(nodeState) || nodeState.hasPermit && stays(nodeState)
+    }
+
     private func isRunningAndNotLeaving(_ nodeState: NodeState) -> Bool {
+        let node = nodeState.identity.node
+        return nodeState.agent.isHeard && stays(nodeState)
+            && !ServerLiveness(situation).isDead(node)
+            && (nodeState.isHeld(at: now) || !ServerLiveness(situation).isUnreachedForLong(node))
+    }
+
+    /// Whether the node is going to be a member with its present disk.
+    private func stays(_ nodeState: NodeState) -> Bool {
         let node = nodeState.identity.node
         // The newcomer of a failed join stays in its groups as long as its copies are needed.
         let isAboutToStop =
@@ -138,9 +151,7 @@ package struct CopyRebuilding: RuleComponent {
             isAboutToStop || changes[node].map { $0.kind.removesMember && !$0.isInPlace } == true
         let awaitsReplacement = cluster.refusalIfMemberOnOtherDisk(nodeState.identity) != nil
         let listsNoGroup = nodeState.groups.isEmpty && !cluster.groups(of: node).isEmpty
-        return nodeState.agent.isHeard && !leaves && !awaitsReplacement && !listsNoGroup
+        return !leaves && !awaitsReplacement && !listsNoGroup
             && tombstones[nodeState.identity.store] == nil
-            && !ServerLiveness(situation).isDead(node)
-            && (nodeState.isHeld(at: now) || !ServerLiveness(situation).isUnreachedForLong(node))
     }
 }
