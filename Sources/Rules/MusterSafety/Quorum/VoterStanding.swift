@@ -58,7 +58,11 @@ enum VoterStanding: Equatable {
 extension ObservedGroup {
     /// A server may have started again since its last report. Two stops at different times are no loss.
     fileprivate func mayHaveStarted(_ voter: NodeID, after moment: Timestamp) -> Bool {
-        hasLeaderReached(voter, after: moment) || wasSeenForPermit(voter, after: moment)
+        // An agent repeats the stop, so a report that is older than a lease says nothing about now.
+        let isRepeated = now - moment <= policy.lease
+        let isStopKnown = isRepeated || nodes[voter]?.serverFailure?.isStopped == true
+        return !isStopKnown || hasLeaderReached(voter, after: moment)
+            || wasSeenForPermit(voter, after: moment)
     }
 
     private func wasSeenForPermit(_ voter: NodeID, after moment: Timestamp) -> Bool {
