@@ -253,7 +253,9 @@ struct ScriptWorld {
         guard let running = running[node] else { return }
         let entries = groups.compactMap { name, group -> GroupReport? in
             if !running.contains(name) {
-                if group.members[node] == nil { return nil }
+                let hasLedApart =
+                    mischief.apart[node] == nil && state.nodes[node]?.strays.isEmpty == false
+                if group.members[node] == nil && !hasLedApart { return nil }
                 return GroupReport(
                     group: name, state: .stopped, term: Term(0), leader: nil, applied: nil,
                     view: nil)

@@ -144,9 +144,11 @@ package struct StrayViews: RuleComponent {
         case .follower, .learner: return true
         // A stopped server would disturb the group again after a restart, so its view normally
         // stays. The view is obsolete if its term is outdated. It is also obsolete if it omits the
-        // node itself, because the agent was then watching the wrong server.
+        // node itself, because the agent was then watching the wrong server. A removed disk is
+        // cleared before it joins, so its term does not matter.
         case .stopped:
             return stray.term < group.recordedState.term || !members.contains { $0.node == node }
+                || tombstones[nodeState.identity.store] != nil
         // If the agent sends heartbeats but has not reported the group for a lease, the node no
         // longer hosts the group.
         case nil:

@@ -27,6 +27,15 @@ int getaddrinfo(const char *host, const char *port, const struct addrinfo *hints
 POLICY = ["--cluster", "kv", "--voters-min", "1", *TIMES]
 
 
+def update_address(server, member, peer):
+    """etcd drops a proposal without an answer while it elects a leader, as it does after the last move."""
+    def is_accepted():
+        with contextlib.suppress(TimeoutError):
+            # A dropped proposal gets no answer, however long one waits.
+            return post(server.client, "cluster/member/update", {"ID": member, "peerURLs": [peer]}, timeout=10)
+    wait_for("etcd accepts the address", is_accepted)
+
+
 class OperationsTests(unittest.TestCase):
     def begin(self, etcd, muster, *more):
         """Starts agents for all members and sets a policy."""
@@ -137,7 +146,7 @@ class OperationsTests(unittest.TestCase):
                 other = next(server for server in etcd.servers if server is not moved)
                 new = f"http://127.0.0.1:{free_ports(1)[0]}"
                 member = post(moved.client, "maintenance/status", {})["header"]["member_id"]
-                post(other.client, "cluster/member/update", {"ID": member, "peerURLs": [new]})
+                update_address(other, member, new)
                 wait_for("the agent has seen it", lambda moved=moved: "etcdctl member update" in muster.text_of(moved.name))
                 self.move(etcd, muster, {moved: (moved.client, new)})
                 wait_for("the cluster is whole", lambda: self.problems(muster)[0] == "well")
