@@ -41,8 +41,10 @@ struct ChangeRecovery: ComponentWithAllocator {
         if change.kind == .join, !ownedSeats.contains(where: \.step.added) {
             return .act(Joins(allocator).eventsRestartingJoin(change, nodeState))
         }
+        // An empty disk that was removed earlier is not the result of the clearing, and cannot join.
         if change.rejoinsAfterClearingDisk && nodeChange.mayHaveLeftAnyGroup
             && nodeState.content.wasEmptyAtStart
+            && cluster.disk(of: nodeState) != .removed(isEmpty: true)
         {
             // Do not let the node rejoin if it has announced that it leaves the cluster.
             if nodeState.leaving { return .act(nodeChange.eventsToEnd(.ended(node, .nodeLeaves))) }
