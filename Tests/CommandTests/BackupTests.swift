@@ -105,6 +105,21 @@ struct BackupTests {
         }
     }
 
+    @Test func `a run that has ended leaves the file to the next one`() async throws {
+        try await withBackup { scene, file in
+            try Data(contentsOf: URL(filePath: file)).prefix(50).write(to: URL(filePath: file))
+            try await scene.withLog { log in
+                for _ in 0..<500 {
+                    await #expect(throws: BackupError.cut(file)) {
+                        try await Backup.write(log, to: file, withInputs: false, now: .zero) {
+                            _, _ in
+                        }
+                    }
+                }
+            }
+        }
+    }
+
     @Test func `a new file gets the same records as an empty log, whatever was left before`()
         async throws
     {

@@ -40,6 +40,7 @@ package struct Backup {
     ) async throws -> Summary {
         let (partitions, isWhole) = try await journal(of: log, continuing: path)
         let file = try BackupFile(path, isWritten: true)
+        defer { file.unlock() }
         let earlier = try await file.content() ?? BackupFile.Content()
         try await file.check(earlier.blocks.values.joined())
         var backup = Backup(log: log, file: file, content: earlier)

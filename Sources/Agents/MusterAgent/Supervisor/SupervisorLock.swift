@@ -31,7 +31,11 @@ struct SupervisorLock {
     }
 
     mutating func release() {
-        if let held { close(held.descriptor) }
+        if let held {
+            // A child process that is being started would keep the lock beyond `close`.
+            flock(held.descriptor, LOCK_UN)
+            close(held.descriptor)
+        }
         held = nil
     }
 }

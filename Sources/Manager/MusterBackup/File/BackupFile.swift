@@ -30,6 +30,10 @@ final class BackupFile: Sendable {
 
     deinit { close(descriptor) }
 
+    /// Lets the next writer in. Closing would do that too late: the queue still holds the file for
+    /// a moment after its last answer, and so does a child process that is being started.
+    func unlock() { flock(descriptor, LOCK_UN) }
+
     private static func isOrdinary(_ path: String) -> Bool {
         var status = stat()
         return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
