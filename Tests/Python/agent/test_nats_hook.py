@@ -23,13 +23,14 @@ import listing
 import memory
 import metalog
 import removal
+import room
 import service
 import stalls
 import streams
 import syntax
 import units
 from server import Refusal
-from survey import Survey, peer_id
+from survey import Copy, Survey, peer_id
 
 SERVERS = ("n1", "n2", "n3")
 
@@ -414,6 +415,32 @@ class CommonFileTests(unittest.TestCase):
         for text, accounts in cases.items():
             self.read(text)
             self.assertEqual(fitness.configured_accounts(syntax.read(DATA / "common.conf")), accounts, text)
+
+
+class RoomTests(unittest.TestCase):
+    MIB = 1 << 20
+
+    def setUp(self):
+        room.NEEDS.parent.mkdir(exist_ok=True)
+        room.NEEDS.unlink(missing_ok=True)
+
+    def need(self, mebibytes, at, limit=1000):
+        copies = [Copy("stream", "APP/orders", "disk", 3, "", {}, 1, room=mebibytes * self.MIB),
+                  Copy("stream", "APP/single", "disk", 1, "", {}, 1, room=500 * self.MIB)]
+        with mock.patch("time.time", return_value=at):
+            room.note(copies, {"disk": limit * self.MIB, "memory": 0})
+        return room.settings(syntax.Document())[0].get("atLeast", 0) // self.MIB
+
+    def test_the_need_follows_the_peak_of_the_replicated_streams_for_an_hour(self):
+        needs = [self.need(mebibytes, at) for mebibytes, at in ((0, 0), (100, 1), (0, 2), (110, 3), (3, 3600), (3, 3601))]
+        self.assertEqual(needs, [0, 112, 112, 112, 112, 3])
+
+    def test_a_server_with_the_same_limit_fits(self):
+        self.assertEqual(self.need(100, 0, limit=101), 101)
+
+    def test_sizes_are_read_as_nats_reads_them(self):
+        sizes = {"512": 512, "2K": 2000, "2kb": 2048, "1Gi": 1 << 30, "1TiB": 1 << 40, "-1": None, "$LIMIT": None, None: None}
+        self.assertEqual({text: room.byte_count(text) for text in sizes}, sizes)
 
 
 class RemovalTests(unittest.TestCase):

@@ -127,6 +127,19 @@ class SettingsTests(NatsStops, unittest.TestCase):
         self.muster("replace", self.nodes.pop("n1").name, "--with", "n4", "--timeout", "5m")
         self.assertGreaterEqual(self.engine.stored(node, "orders"), written)
 
+    def test_a_newcomer_without_room_for_the_streams_is_refused(self):
+        self.begin()
+        self.ask(lambda client: self.engine.prepare(client, "reserved", max_bytes=20 << 20))
+        self.edit_common("store_dir:", "max_file_store: 8MB, store_dir:")
+        self.spare("n4")
+        # The members do not use the edited file, so their need must not depend on it.
+        wait_for("Muster knows the need", lambda: "max_file_store" in self.muster("add", "n4", "--dry-run", code=None), every=1)
+        self.assertRegex(self.muster("replace", "n1", "--with", "n4", code=6), "(?s)unfit.*max_file_store")
+
+        self.edit_common("8MB", "64MB")
+        wait_for("Muster knows the correction", lambda: "unfit" not in self.muster("add", "n4", "--dry-run", code=None), every=1)
+        self.muster("replace", self.nodes.pop("n1").name, "--with", "n4", "--timeout", "5m")
+
 
 class RemovedServerTests(NatsStops, unittest.TestCase):
     """Rule 1.7. A leader that has restarted, or that has joined since, does not know which servers were removed."""

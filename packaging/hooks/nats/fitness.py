@@ -1,4 +1,4 @@
-"""The settings by which Muster judges a newcomer: the release, and the accounts with JetStream.
+"""The settings by which Muster judges a newcomer: the release, the accounts with JetStream, and the limits of its stores.
 
 NATS gives a server replicas of an account's streams even if the server lacks that account. Those replicas are never made.
 """
@@ -8,6 +8,7 @@ import subprocess
 from collections.abc import Iterable
 
 import config
+import room
 import service
 import syntax
 from server import Json
@@ -24,7 +25,7 @@ def settings(version: str, accounts: Iterable[str] | None, group_keys: Iterable[
     names: Json = {"kind": "names", "name": "accounts", "contains": sorted({key.partition("/")[0] for key in group_keys})}
     if accounts is not None:
         names["value"] = sorted(accounts)
-    return [release, names]
+    return [release, names, *room.settings(syntax.read(config.common_path()))]
 
 
 def at_next_start(group_keys: Iterable[str] = ()) -> list[Json]:

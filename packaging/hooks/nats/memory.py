@@ -5,6 +5,7 @@ import time
 
 import divergence
 import endangered
+import room
 import server
 from server import DATA, STATE
 from streams import Group, Positions, without
@@ -117,3 +118,4 @@ def forget() -> None:
     META_GROUP.unlink(missing_ok=True)
     divergence.NOTE.unlink(missing_ok=True)
     endangered.NOTE.unlink(missing_ok=True)
+    room.NEEDS.unlink(missing_ok=True)

@@ -61,6 +61,8 @@ class Copy:
     oldest: int = 0
     # For a stream that has messages and no gaps. Replicas with gaps may have deleted different messages so far.
     extent: Extent | None = None
+    # For a stream: the bytes that it uses or reserves of the server's limit.
+    room: int = 0
     # For a stream: its consumers on this server, durable or not, that a removal may delete or reset.
     suspects: list[removal.Suspect] = dataclasses.field(default_factory=list)
 
@@ -81,7 +83,8 @@ def stream_copy(account: Json, detail: Json) -> Copy:
     is_consecutive = 0 < state["messages"] == state["last_seq"] - first + 1
     return Copy("stream", f"{account['name']}/{detail['name']}", storage, config["num_replicas"], *placement(detail),
                 position=state["last_seq"], first=first if config["retention"] == "limits" else None,
-                oldest=first, extent=Extent(first, state["last_seq"], state["bytes"]) if is_consecutive else None)
+                oldest=first, extent=Extent(first, state["last_seq"], state["bytes"]) if is_consecutive else None,
+                room=max(state["bytes"], config.get("max_bytes", 0)))
 
 
 def consumer_copy(stream: Copy, detail: Json, server: Json) -> Copy:
@@ -132,6 +135,8 @@ class Survey:
         self.versions: dict[str, str] = {}
         # For each server, the ids of its accounts with JetStream at the last look.
         self.accounts: dict[str, list[str]] = {}
+        # For each server, the limit of each storage at the last look.
+        self.limits: dict[str, dict[str, int]] = {}
         answers = self.call_roll() if self.size else {}
         self.answering = {peer for peer in answers if self.is_member(peer)}
         self.consumer_count: int = sum(answers[peer].get("consumers", 0) for peer in self.answering)
@@ -188,6 +193,8 @@ class Survey:
             if (peer := self.note(answer)) and peer in self.answering:
                 found[peer] = copies_in(answer)
                 self.accounts[peer] = [each["id"] for each in answer["data"].get("account_details", [])]
+                limits = answer["data"].get("config", {})
+                self.limits[peer] = {"disk": limits.get("max_storage", 0), "memory": limits.get("max_memory", 0)}
             if len(found) == len(self.answering):
                 break
         return found
