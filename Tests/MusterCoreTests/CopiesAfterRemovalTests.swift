@@ -42,6 +42,25 @@ struct CopiesAfterRemovalTests {
         #expect(scene.state.requests.last?.outcome == .completed)
     }
 
+    @Test mutating func `the request fails if no copy begins`() {
+        let two = Array(staying[0...1])
+        remove(besideCopiesOn: two)
+        report(two)
+        scene.state.at = scene.state.at + Policy().catchUpTimeout
+        scene.work()
+        #expect(scene.failures == [.copiesMissing] && scene.state.changes.isEmpty)
+        #expect(scene.state.membership(of: gone) == .removed)
+    }
+
+    @Test mutating func `the request fails if the node of the new copy goes down`() {
+        let (two, target) = (Array(staying[0...1]), staying[2])
+        remove(besideCopiesOn: two)
+        report(two, behind: [target])
+        scene.goDown(target)
+        scene.work()
+        #expect(scene.failures == [.copiesMissing] && scene.state.changes.isEmpty)
+    }
+
     @Test mutating func `nothing is awaited if every other server has a copy`() {
         remove(besideCopiesOn: staying)
         #expect(scene.state.requests.last?.outcome == .completed)

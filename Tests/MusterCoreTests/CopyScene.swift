@@ -42,6 +42,12 @@ struct CopyScene: Deciding {
         evidence.nodes.update(node) { ($0.identity, $0.boot) = (identity, up.boot) }
     }
 
+    mutating func goDown(_ node: NodeID) {
+        let now = state.at + .seconds(1)
+        state.at = now
+        state.nodes.update(node) { ($0.liveness, $0.livenessSince) = (.down, now) }
+    }
+
     /// - Returns: why the request is refused; nil if it is not.
     mutating func ask(_ action: Request.Action, risking groups: String...) -> Refusal? {
         var request = Request(
@@ -111,6 +117,13 @@ struct CopyScene: Deciding {
     var commands: [Command] {
         events.compactMap {
             if case .command(.issued(let command, _)) = $0 { command } else { nil }
+        }
+    }
+
+    /// Why accepted requests have failed.
+    var failures: [Refusal.Code] {
+        events.compactMap {
+            if case .request(.completed(_, let refusal)) = $0 { refusal?.code } else { nil }
         }
     }
 

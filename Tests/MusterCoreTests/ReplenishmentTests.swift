@@ -50,6 +50,21 @@ struct ReplenishmentTests {
     }
 
     @Test mutating func `a removal ends when the copy that it has cost is made up`() {
+        removeUntilCopyBegins(on: nodes[3])
+        let whole = CopyScene.stream("s", on: [nodes[0], nodes[2], nodes[3]], wanted: 3)
+        scene.report(whole, by: nodes[0])
+        scene.work()
+        #expect(scene.state.changes.isEmpty && scene.failures.isEmpty)
+    }
+
+    @Test mutating func `a removal is not done if the node of the new copy goes down`() {
+        removeUntilCopyBegins(on: nodes[3])
+        scene.goDown(nodes[3])
+        scene.work()
+        #expect(scene.state.changes.isEmpty && scene.failures == [.copiesMissing])
+    }
+
+    private mutating func removeUntilCopyBegins(on target: NodeID) {
         let (gone, staying) = (nodes[1], [nodes[0], nodes[2]])
         scene.report(CopyScene.stream("s", on: staying + [gone], wanted: 3), by: nodes[0])
         scene.state.nodes.update(gone) { $0.liveness = .down }
@@ -61,11 +76,8 @@ struct ReplenishmentTests {
         // The engine has not chosen another node yet.
         #expect(!scene.state.isVoter(gone, in: VotingGroup.group) && !scene.state.changes.isEmpty)
         scene.report(
-            CopyScene.stream("s", on: staying, behind: [nodes[3]], wanted: 3), by: nodes[0])
+            CopyScene.stream("s", on: staying, behind: [target], wanted: 3), by: nodes[0])
         scene.work()
         #expect(!scene.state.changes.isEmpty)
-        scene.report(CopyScene.stream("s", on: staying + [nodes[3]], wanted: 3), by: nodes[0])
-        scene.work()
-        #expect(scene.state.changes.isEmpty)
     }
 }

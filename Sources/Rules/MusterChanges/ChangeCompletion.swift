@@ -34,6 +34,7 @@ struct ChangeCompletion: ComponentWithAllocator {
     var allocator: Allocator { nodeChange.allocator }
     private var change: Change { nodeChange.change }
     private var node: NodeID { nodeChange.change.node }
+    private var copies: CopyRebuilding { CopyRebuilding(situation) }
 
     var verdict: Verdict {
         switch change.kind {
@@ -80,7 +81,7 @@ struct ChangeCompletion: ComponentWithAllocator {
         {
             return nodeLevelSeat.map(waitBuilder.waitForSeat) ?? .act(eventsRequestingStop)
         }
-        if let copying = CopyRebuilding(situation).wait(beforeEndOf: change) { return copying }
+        if let copying = copies.wait(beforeEndOf: change) { return copying }
         if let ending = SecondMemberRemoval(allocator).eventsCompleting(nodeChange) {
             return .act(ending)
         }
@@ -88,18 +89,21 @@ struct ChangeCompletion: ComponentWithAllocator {
             let ending = NonEmptyEvents(nodeChange.eventsRecordingRemoval + joined)
         else { return .act(nodeChange.eventsToEnd(nil)) }
         // The record ends the change, so the change starts again to keep its requests.
-        if CopyRebuilding(situation).expectsCopies(afterRecording: change) {
+        if copies.expectsCopies(afterRecording: change) {
             return .act(ending.appending([nodeChange.eventRecordingStart(proofs: [])]))
         }
-        return .act(ending.appending(change.eventsAnsweringRequests(nil)))
+        return .act(ending.appending(eventsAnsweringRemoval))
+    }
+
+    private var eventsAnsweringRemoval: [Event] {
+        change.eventsAnsweringRequests(copies.refusalIfCopiesAreMissing(after: change))
     }
 
     /// What a removal does that is already recorded, and only waits for copies; nil for other changes.
     private var verdictAfterOwnRecord: Verdict? {
-        guard cluster.isPlaced, change.kind == .remove, change.reason == .request,
-            let tombstone = tombstones[change.store], tombstone.reason == .request,
-            tombstone.at >= change.began, !cluster.isMember(node)
-        else { return nil }
+        guard copies.isRecordedAndWaiting(change), let tombstone = tombstones[change.store] else {
+            return nil
+        }
         if let nodeLevelSeat, cluster.isInProgress(nodeLevelSeat),
             situation.canReceiveStopCommand(change.own) || nodeLevelSeat.step.outstanding != nil
         {
@@ -109,8 +113,8 @@ struct ChangeCompletion: ComponentWithAllocator {
         if nodeLevelSeat == nil, !tombstone.stopped, situation.canReceiveStopCommand(change.own) {
             return .act(eventsRequestingStop)
         }
-        return CopyRebuilding(situation).wait(afterRemovalOf: node, recordedAt: tombstone.at)
-            ?? .act(nodeChange.eventsToEnd(nil))
+        return copies.wait(afterRemovalOf: node, recordedAt: tombstone.at)
+            ?? .act(NonEmptyEvents(.change(.ended(node, nil))).appending(eventsAnsweringRemoval))
     }
 
     /// What to do if the node that is being removed is still a member of a group, or has been added

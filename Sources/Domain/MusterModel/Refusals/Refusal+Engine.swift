@@ -61,6 +61,14 @@ extension Refusal {
         .init("4.13", "a change waits while the engine makes up the copies of a protected group")
     ) { (_, groups: String) in "the engine is still making copies of \(groups)" }
 
+    package static let copiesMissing = RefusalReason(
+        .copiesMissing,
+        .init("4.13", "a removal is done only if the copies that it has cost are whole")
+    ) { (_, node: NodeID, groups: String) in
+        "\(node) has been removed, but the engine has not completed the new copies of \(groups). "
+            + "`muster status` shows what they lack"
+    }
+
     package static let vetoed = RefusalReason(
         .vetoed, .init("4.11", "a server stops only if the engine's own check agrees")
     ) { (_, node: NodeID, why: String) in

@@ -127,6 +127,7 @@ extension Refusal.Code {
         case .protectedQuorum: Refusal.protectedQuorum
         case .protectedCopy: Refusal.protectedCopy
         case .copiesPending: Refusal.copiesPending
+        case .copiesMissing: Refusal.copiesMissing
         case .vetoed: Refusal.vetoed
         case .notReported: Refusal.notReported
         case .permitEnded: Refusal.permitEnded

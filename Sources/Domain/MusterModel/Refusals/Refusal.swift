@@ -68,6 +68,7 @@ package struct Refusal: Hashable, Sendable {
         case superseded, nodeReplaced, noReplacement, othersUnhealthy, lapsed, otherLeader
         // The engine
         case evidenceMissing, protectedQuorum, protectedCopy, vetoed, copiesPending, unfit
+        case copiesMissing
         // Permits
         case notReported, wrongPermit, permitEnded, nameTaken, unclearClaim
         // A list of members

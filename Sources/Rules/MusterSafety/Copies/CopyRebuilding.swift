@@ -85,12 +85,50 @@ package struct CopyRebuilding: RuleComponent {
             let refusal = refusalWhileRebuilding(copiesOf: pending)
             return .wait(waitBuilder.wait(for: refusal, since: recordedAt))
         }
-        let unplaced = groupsWithFreeServer.filter { $0.isOn(node) || $0.hasUnplacedCopies }
+        let unplaced = groupsAwaitingPlace(without: node)
         // A server that nobody has stopped keeps its copies. Two leases let the reports show a stop.
         let stillRuns = unplaced.allSatisfy { $0.copies.contains(node) }
         let end = recordedAt + (stillRuns ? policy.lease * 2 : policy.catchUpTimeout)
         if unplaced.isEmpty || situation.hasReached(end) { return nil }
         return .wait(Wait(.refusal(refusalWhileRebuilding(copiesOf: unplaced)), until: .time(end)))
+    }
+
+    /// The answer to the requests of a removal or replacement that waits no longer; nil if it is done.
+    ///
+    /// The wait also ends without whole copies: if the server of a new copy fails, or if no copy begins.
+    package func refusalIfCopiesAreMissing(after change: Change) -> Refusal? {
+        let node = change.node
+        let interrupted = reportsOfRunningNodes.filter { groups in
+            groups.lacksCopies && !groups.belongsToEngine
+                && groups.behind.contains { hasFailed($0, during: change) }
+        }
+        let notBegun =
+            isRecordedAndWaiting(change)
+            ? groupsAwaitingPlace(without: node).filter { !$0.copies.contains(node) } : []
+        let missing = interrupted + notBegun
+        return missing.isEmpty
+            ? nil : .copiesMissing(node, missing.map { $0.harm(.shortage) }.subject)
+    }
+
+    /// Whether the change has recorded its removal, and is open only because of the copies.
+    package func isRecordedAndWaiting(_ change: Change) -> Bool {
+        guard cluster.isPlaced, change.kind == .remove, change.reason == .request,
+            let tombstone = tombstones[change.store]
+        else { return false }
+        return tombstone.reason == .request && tombstone.at >= change.began
+            && !cluster.isMember(change.node)
+    }
+
+    /// A node that was down before the change has not been chosen for one of its copies.
+    private func hasFailed(_ node: NodeID, during change: Change) -> Bool {
+        guard node != change.node, let nodeState = nodes[node], stays(nodeState),
+            !isExpectedToCatchUp(nodeState)
+        else { return false }
+        return node == change.newcomer?.node || nodeState.livenessSince > change.began
+    }
+
+    private func groupsAwaitingPlace(without node: NodeID) -> [ProtectedGroups] {
+        groupsWithFreeServer.filter { $0.isOn(node) || $0.hasUnplacedCopies }
     }
 
     /// The groups of users that could get a further copy on a working server.

@@ -46,6 +46,7 @@ package enum WorldReach {
         "allVotersNeeded": "no engine of a world adds only where every voter is there",
         "changed": "people of a world ask for what they want at any version",
         "evidenceMissing": "only the engines of worlds with --weak lack evidence",
+        "copiesMissing": withCopies,
         "copiesPending": withCopies,
         "protectedCopy": withCopies,
         "protectedQuorum": withCopies,
