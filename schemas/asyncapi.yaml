@@ -646,7 +646,7 @@ components:
     cancelRequested:
       name: muster.cancelRequested.v1
       title: cancelRequested
-      summary: "Cancel the node's saga or its pending removal."
+      summary: "Cancel the node's change or its pending removal."
       traits:
         - "$ref": "#/components/messageTraits/cloudEvent"
         - "$ref": "#/components/messageTraits/clusterKey"
@@ -712,7 +712,7 @@ components:
     retryRequested:
       name: muster.retryRequested.v1
       title: retryRequested
-      summary: "Continue the node's stalled saga at once."
+      summary: "Continue the node's stalled change at once."
       traits:
         - "$ref": "#/components/messageTraits/cloudEvent"
         - "$ref": "#/components/messageTraits/clusterKey"

@@ -56,7 +56,7 @@ extension GroupID: WireID {
 }
 
 extension StoreID: WireID {
-    package static var field: (name: StaticString, about: StaticString) { ("store", "Its store.") }
+    package static var field: (name: StaticString, about: StaticString) { ("store", "Its disk.") }
 }
 
 /// Numbers are written as strings of digits.
@@ -83,7 +83,7 @@ extension Offset: WireForm {
 
 extension Incarnation: WireForm {
     package static let shape = SchemaShape(
-        "start", "The incarnation of a node: how often a process was started on its store.")
+        "start", "The incarnation of a node: how often a process was started on its disk.")
 }
 
 extension Term: WireForm {
@@ -132,7 +132,7 @@ extension Identifier: WireForm {
     package static var zero: Identifier { Identifier(high: 0, low: 0) }
     package static let shape = SchemaShape(
         "identifier",
-        "128 random bits as 32 lower-case hex digits. They identify a store, whose data directory has them in a file, or a process."
+        "128 random bits as 32 lower-case hex digits. They identify a disk, whose data directory has them in a file, or a process."
     )
 
     @inline(__always)

@@ -150,7 +150,7 @@ extension Member: WireKeyed {
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try field(&node)
-        try field("store", &store, "The store of the member; absent if it is unknown.")
+        try field("store", &store, "The disk of the member; absent if it is unknown.")
         try field("role", &role, "Its role.")
     }
 }

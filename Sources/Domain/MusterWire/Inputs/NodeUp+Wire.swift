@@ -1,7 +1,7 @@
 package import MusterModel
 
 extension NodeIdentity: WireObject {
-    package static let shape = SchemaShape("identity", "The name, store and start of a node.")
+    package static let shape = SchemaShape("identity", "The name, disk and start of a node.")
     package static var zero: Self { Self(node: .zero, store: .zero, start: .zero) }
 
     @inline(__always)
@@ -44,10 +44,10 @@ extension NodeUp: WireObject {
         try identity.visit(&field)
         try field("boot", &boot, "The process.")
         try field("role", &role, "The desired role of the node.")
-        try field("blank", &blank, "Whether the store has no data of any group.")
+        try field("blank", &blank, "Whether the disk has no data of any group.")
         try field(
             "engine", &engine,
-            "The cluster of the data on the store; absent if it is blank or the engine has no cluster id."
+            "The cluster of the data on the disk; absent if it is blank or the engine has no cluster id."
         )
         try field("address", &address, default: "", "The address for people and executors.")
         try field("zone", &zone, default: "", "The failure domain.")

@@ -183,7 +183,7 @@ extension Request.Action: WireUnion {
             try field.kind("muster.addRequested.v1", &node, "Add a node to the cluster's groups.")
             try field("role", &role, "Its desired role.")
             try field("groups", &groups.named, "The groups to join; absent: all, also future ones.")
-            try field("wipe", &wipe, "The store whose data may be deleted; absent: none.")
+            try field("wipe", &wipe, "The disk whose data may be deleted; absent: none.")
             field.set(&self, to: .add(node: node, role: role, groups: groups, wipe: wipe))
         case .remove(var node):
             try field.kind("muster.removeRequested.v1", &node, "Remove a node from all groups.")
@@ -193,7 +193,7 @@ extension Request.Action: WireUnion {
                 "muster.replaceRequested.v1", &node, "Replace a member with another node.")
             try field(
                 "newcomer", &newcomer,
-                "The new member; absent: a replica of the same groups, or else a waiting voter. The node itself: a replacement in place, on the blank store with which it returned."
+                "The new member; absent: a replica of the same groups, or else a waiting voter. The node itself: a replacement in place, on the blank disk with which it returned."
             )
             field.set(&self, to: .replace(node: node, with: newcomer))
         case .adopt(var node):
@@ -233,7 +233,8 @@ extension Request.Action: WireUnion {
             field.set(&self, to: .transfer(group: group, to: node))
         case .cancel(var node):
             try field.kind(
-                "muster.cancelRequested.v1", &node, "Cancel the node's saga or its pending removal."
+                "muster.cancelRequested.v1", &node,
+                "Cancel the node's change or its pending removal."
             )
             field.set(&self, to: .cancel(node: node))
         case .extend(var node, var duration):
@@ -243,7 +244,7 @@ extension Request.Action: WireUnion {
             field.set(&self, to: .extend(node: node, by: duration))
         case .retry(var node):
             try field.kind(
-                "muster.retryRequested.v1", &node, "Continue the node's stalled saga at once.")
+                "muster.retryRequested.v1", &node, "Continue the node's stalled change at once.")
             field.set(&self, to: .retry(node: node))
         default: preconditionFailure("not about a change: \(self)")
         }

@@ -76,7 +76,7 @@ extension ChangeEvent: EventPart {
         switch self {
         case .started(var change, var proofs):
             field.kind("sagaStarted", "A change of membership starts.")
-            try field("saga", &change, "The saga with its first steps.")
+            try field("saga", &change, "The change with its first steps.")
             try field("proofs", &proofs, default: [], "The proofs for the groups.")
             field.set(&self, to: .started(change, proofs: proofs))
         case .stalled(var node, var refusal, var retryAt):
@@ -85,11 +85,11 @@ extension ChangeEvent: EventPart {
             try field("retryAt", &retryAt, "The time of the next automatic attempt.")
             field.set(&self, to: .stalled(node, refusal, retryAt: retryAt))
         case .superseded(var node, var kind):
-            try field.kind("sagaSuperseded", &node, "Another saga replaces this one.")
-            try field("by", &kind, "The kind of the new saga.")
+            try field.kind("sagaSuperseded", &node, "Another change replaces this one.")
+            try field("by", &kind, "The kind of the new change.")
             field.set(&self, to: .superseded(node, by: kind))
         case .ended(var node, var refusal):
-            try field.kind("sagaEnded", &node, "The saga has ended.")
+            try field.kind("sagaEnded", &node, "The change has ended.")
             try field("refusal", &refusal, "Why it failed; absent if it succeeded.")
             field.set(&self, to: .ended(node, refusal))
         }

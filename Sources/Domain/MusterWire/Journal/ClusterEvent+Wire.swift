@@ -67,7 +67,7 @@ extension RequestEvent: EventPart {
         case .accepted(var id, var node):
             field.kind("requestAccepted", "A request was accepted.")
             try field("request", &id, "Its id.")
-            try field("node", &node, "The node whose saga carries it out; absent if none does.")
+            try field("node", &node, "The node whose change carries it out; absent if none does.")
             field.set(&self, to: .accepted(id, node))
         case .rejected(var id, var refusal, var proofs):
             field.kind("requestRejected", "A request was rejected.")

@@ -20,7 +20,8 @@ extension Decision: WireObject {
         )
         try field("evidence", &evidence, "The evidence that was read; absent if there is none.")
         try field("principal", &principal, "Who asked for it; absent if nobody did.")
-        try field("correlation", &correlation, default: "", "The correlation of the input or saga.")
+        try field(
+            "correlation", &correlation, default: "", "The correlation of the input or change.")
         try field("manager", &manager, "The manager.")
         try field("events", &events, "The changes of the state, in order.")
     }
@@ -149,7 +150,7 @@ extension Subject: WireUnion {
             try field.kind("removal", &node, "A pending removal.")
             field.set(&self, to: .removal(node))
         case .change(var node):
-            try field.kind("saga", &node, "A saga.")
+            try field.kind("saga", &node, "A change.")
             field.set(&self, to: .change(node))
         case .blindness(var blindness):
             field.kind("sight", "The blindness of the manager.")

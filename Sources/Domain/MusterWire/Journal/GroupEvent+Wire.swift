@@ -31,7 +31,7 @@ extension GroupEvent: EventPart {
                 to: .configurationObserved(
                     group, version: version, members: members, pending: pending))
         case .driftDetected(var group, var appeared, var vanished, var changed):
-            try field.kind("driftDetected", &group, "No saga explains the new configuration.")
+            try field.kind("driftDetected", &group, "No change explains the new configuration.")
             try field("appeared", &appeared, default: [], "The new members.")
             try field("vanished", &vanished, default: [], "The missing members.")
             try field("changed", &changed, default: [], "The members with another role.")

@@ -116,8 +116,8 @@ extension NodeEvent: EventPart {
     private mutating func visitAnnouncement<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         switch self {
         case .started(var up, var replaced):
-            try field.kind("nodeStarted", &up, "A new node, store or start.")
-            try field("replaced", &replaced, "The previous store; absent if it did not change.")
+            try field.kind("nodeStarted", &up, "A new node, disk or start.")
+            try field("replaced", &replaced, "The previous disk; absent if it did not change.")
             field.set(&self, to: .started(up, replaced: replaced))
         case .groupsChanged(var node, var version, var groups):
             try field.kind("nodeGroupsChanged", &node, "Its groups changed without a new start.")
@@ -179,14 +179,14 @@ extension NodeEvent: EventPart {
             try field("by", &by, "The observer.")
             field.set(&self, to: .seenUp(node, by: by))
         case .identityConflict(var node, var refusal):
-            try field.kind("identityConflict", &node, "Two processes or stores have its identity.")
+            try field.kind("identityConflict", &node, "Two processes or disks have its identity.")
             try field("refusal", &refusal, "The conflict.")
             field.set(&self, to: .identityConflict(node, refusal))
         case .conflictEnded(var node):
             try field.kind("conflictEnded", &node, "A newer start was alone for a lease.")
             field.set(&self, to: .conflictEnded(node))
         case .matchNoted(var node, var store, var matches):
-            try field.kind("matchNoted", &node, "What the store of the silent node has.")
+            try field.kind("matchNoted", &node, "What the disk of the silent node has.")
             try field(&store)
             try field("matches", &matches, "The last committed entry of each group.")
             field.set(&self, to: .matchNoted(node, store: store, matches: matches))

@@ -26,11 +26,11 @@ extension OldEvent: EventPart {
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         switch self {
         case .sagaRollingBack(var node, var refusal):
-            try field.kind("sagaRollingBack", &node, "What the saga added is removed again.")
+            try field.kind("sagaRollingBack", &node, "What the change added is removed again.")
             try field("refusal", &refusal, "The reason.")
             field.set(&self, to: .sagaRollingBack(node, refusal))
         case .sagaResumed(var node):
-            try field.kind("sagaResumed", &node, "The saga continues.")
+            try field.kind("sagaResumed", &node, "The change continues.")
             field.set(&self, to: .sagaResumed(node))
         case .moveRollingBack(var group, var refusal):
             try field.kind("moveRollingBack", &group, "What the move added is removed again.")
@@ -48,7 +48,7 @@ extension OldSubject {
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         switch self {
         case .step(var node, var group):
-            try field.kind("step", &node, "A saga's step in one group.")
+            try field.kind("step", &node, "A change's step in one group.")
             try field(&group)
             field.set(&self, to: .step(node, group))
         case .move(var group):

@@ -12,7 +12,7 @@ extension Command: WireObject {
         try field.union(&action)
         try field("group", &group, "The changed group; absent if it affects the whole node.")
         try field("node", &node, "The node that the command is about.")
-        try field("store", &store, "Its store. A late duplicate cannot affect a later store.")
+        try field("store", &store, "Its disk. A late duplicate cannot affect a later disk.")
         try field("executor", &executor, "Its agent. Only this start of it may carry it out.")
         try field(
             "require", &require,
@@ -55,7 +55,7 @@ extension Command.Action: WireUnion {
         case .prepareNode:
             field.kind(
                 "prepareNode",
-                "Stop the server and clear its data, unless the node is a member. Then publish nodeUp with a new store and blank: true."
+                "Stop the server and clear its data, unless the node is a member. Then publish nodeUp with a new disk and blank: true."
             )
         case .syncGroup(var source, var scope):
             field.kind("syncGroup", "Copy the group's data to the node.")

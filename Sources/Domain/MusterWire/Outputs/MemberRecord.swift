@@ -212,7 +212,7 @@ extension MemberRecord.GroupEntry: WireObject {
         try field("sync", &sync, "The progress of the copy of its data; absent if unknown.")
         try field(
             "store", &store, since: 5,
-            "The store of the member, if the node has another one by now.")
+            "The disk of the member, if the node has another one by now.")
         try field(
             "unlisted", &isUnlisted, since: 5, default: false,
             "Whether it is a member, but has not listed the group, or not since a deletion.")

@@ -24,7 +24,7 @@ extension Change: WireKeyed, WireMapValue {
         try field.union(&phase)
         try field(
             "newcomer", &newcomer,
-            "The new member, for a replacement. It can be the same node with a new store.")
+            "The new member, for a replacement. It can be the same node with a new disk.")
         try oldSteps.visit(&field)
         try field(
             "wipes", &wipes, since: 3, default: false,
@@ -68,7 +68,7 @@ extension Change.Phase: WireUnion {
 
 extension Step: WireObject, WireMapValue {
     package typealias WireKey = GroupID
-    package static let shape = SchemaShape("step", "The progress of a saga in a group or a node.")
+    package static let shape = SchemaShape("step", "The progress of a change in a group or a node.")
     package static var zero: Step { Step(name: .clear, since: .zero) }
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -78,7 +78,7 @@ extension Step: WireObject, WireMapValue {
         try field("since", &since, "When the step started.")
         try field("notBefore", &notBefore, "The earliest time of the next attempt.")
         try field("blocked", &blocked, "The last reason why it was blocked; absent if none.")
-        try field("added", &added, "Whether this saga added the member. A rollback removes it.")
+        try field("added", &added, "Whether this change added the member. A rollback removes it.")
         try field("voter", &voter, "Whether the removed member was a voter.")
         try field("misses", &misses, "How often the leader's log began after the end of the copy.")
         try field("removed", &removed, "Whether the old member has left, for a replacement.")

@@ -15,8 +15,8 @@ extension ClusterState: WireObject {
         try field("engine", &engine, "The engine's identity of the cluster; absent if unknown.")
         try field("nodes", &nodes, default: .zero, "The nodes, in order.")
         try field("groups", &groups, default: .zero, "The groups, in order.")
-        try field("sagas", &changes, default: .zero, "The sagas, in node order.")
-        try field("tombstones", &tombstones, default: .zero, "The removed stores, in order.")
+        try field("sagas", &changes, default: .zero, "The changes, in node order.")
+        try field("tombstones", &tombstones, default: .zero, "The removed disks, in order.")
         try field("requests", &requests, default: [], "The last requests, oldest first.")
         try field("freeze", &freeze, "Set while the blindness guard suspends removals.")
         try field(
@@ -99,7 +99,7 @@ extension Tombstone: WireObject, WireMapValue {
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try field(&node)
-        try field("reason", &reason, "Why the store was removed.")
+        try field("reason", &reason, "Why the disk was removed.")
         try field("at", &at, "When it was removed.")
         try field("stopped", &stopped, "Whether its agent has reported that its servers stopped.")
     }

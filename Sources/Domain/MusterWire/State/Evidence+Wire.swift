@@ -70,7 +70,7 @@ extension NodeEvidence: WireKeyed, WireMapValue {
         try field("copies", &copies, default: [], "Its copies.")
         try field(
             "rival", &rival,
-            "The newest record of another process with the node's name: an older start, the same start again, or another store; absent if there is none."
+            "The newest record of another process with the node's name: an older start, the same start again, or another disk; absent if there is none."
         )
         try field("serverStart", &serverStart, since: 5, "The last stated start of its server.")
         try field(

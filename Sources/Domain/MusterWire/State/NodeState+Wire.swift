@@ -21,10 +21,10 @@ extension NodeState: WireKeyed, WireMapValue {
         try field("flaps", &flaps, default: .zero, "Its flap score; absent if it is 0.")
         try field("conflict", &conflict, "Its identity conflict; absent if there is none.")
         try field("conflictStart", &conflictStart, "Its start when the conflict was last seen.")
-        try field("regressed", &regressed, "Why its store counts as lost: entries are missing.")
+        try field("regressed", &regressed, "Why its disk counts as lost: entries are missing.")
         try field(
             "notes", &notes, default: [],
-            "The committed entries that its store had when it became silent, in the order in which they were noted, at most four for each group."
+            "The committed entries that its disk had when it became silent, in the order in which they were noted, at most four for each group."
         )
         try field("outside", &removedFrom, default: [], "The groups from which people removed it.")
         try field(
@@ -147,7 +147,7 @@ extension FlapScore: WireObject {
 
 /// The committed entries of a group that a store had when its node became silent.
 extension LogMatch: WireKeyed {
-    package static let shape = SchemaShape("logMatch", "The last committed entry that a store has.")
+    package static let shape = SchemaShape("logMatch", "The last committed entry that a disk has.")
     package static var zero: LogMatch { LogMatch(group: .zero, index: .zero, term: .zero) }
     package var wireKey: GroupID { group }
 
@@ -162,7 +162,7 @@ extension LogMatch: WireKeyed {
 
 extension NotedMatch: WireObject {
     package static let shape = SchemaShape(
-        "notedMatch", "The last committed entry that the store of a silent node has.")
+        "notedMatch", "The last committed entry that the disk of a silent node has.")
     package static var zero: NotedMatch { NotedMatch(.zero, noted: .zero) }
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
