@@ -118,9 +118,9 @@ struct LoopWorld {
                 inputs.append(.began(beginning))
             case .read(let partition, _): reading.insert(partition.topic)
             case .stopReading(let partition): reading.remove(partition.topic)
-            case .say(let remark) where remark.level == .error || remark.level == .warning:
+            case .writeLogLine(let remark) where remark.level == .error || remark.level == .warning:
                 throw BenchmarkFailure(remark.text)
-            case .say, .check, .askInputEnds, .ended: break
+            case .writeLogLine, .check, .askInputEnds, .ended: break
             case .restart(let reason), .halt(let reason):
                 throw BenchmarkFailure(reason)
             }

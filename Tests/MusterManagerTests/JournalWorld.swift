@@ -173,7 +173,7 @@ struct JournalWorld {
         case .check(let position, let hash):
             let value = log.record(at: position)?.value ?? []
             if SHA256.hash(of: value) != hash { throw violation("a check finds another record") }
-        case .say(let remark):
+        case .writeLogLine(let remark):
             // No input of this world should be left out.
             if remark.level == .error && audit.unfollowed.isEmpty { throw violation(remark.text) }
         case .restart(let reason): throw violation("restarts: \(reason)")

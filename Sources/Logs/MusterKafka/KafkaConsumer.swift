@@ -9,11 +9,11 @@ final class KafkaConsumer {
     let queue: OpaquePointer
     private let isForInputs: Bool
     /// Nil if the client is this consumer's own.
-    private let lender: KafkaClientPool?
+    private let pool: KafkaClientPool?
 
     /// How much librdkafka fetches in advance.
-    static let aheadRecords = 100_000
-    static let aheadBytes = 32 << 20
+    static let prefetchedRecords = 100_000
+    static let prefetchedBytes = 32 << 20
 
     /// - Parameter bell: rung when the empty queue gets a record. It must outlive this consumer.
     init(_ query: KafkaQuery, for purpose: ReaderPurpose, isForInputs: Bool, bell: WakePipe)
@@ -22,22 +22,22 @@ final class KafkaConsumer {
         self.isForInputs = isForInputs
         switch purpose {
         case .following:
-            lender = nil
+            pool = nil
             client = try Self.client(query.settings, for: purpose, isForInputs: isForInputs)
         case .history:
-            lender = query.pool
+            pool = query.pool
             client = try query.pool.lend(isForInputs: isForInputs)
         }
         queue = rd_kafka_queue_new(client.handle)
         var byte: UInt8 = 1
-        rd_kafka_queue_io_event_enable(queue, bell.rope, &byte, 1)
+        rd_kafka_queue_io_event_enable(queue, bell.writeEnd, &byte, 1)
     }
 
     deinit {
         // The client may live longer than the bell.
         rd_kafka_queue_io_event_enable(queue, -1, nil, 0)
         rd_kafka_queue_destroy(queue)
-        lender?.takeBack(client, isForInputs: isForInputs)
+        pool?.takeBack(client, isForInputs: isForInputs)
     }
 
     /// Only committed inputs count. The records of managers are read even behind an open transaction.
@@ -53,8 +53,8 @@ final class KafkaConsumer {
                 // While a broker waits for new records, it answers nothing else on that connection.
                 ("fetch.wait.max.ms", purpose == .history ? "5" : "50"),
                 ("fetch.error.backoff.ms", "100"), ("fetch.queue.backoff.ms", "10"),
-                ("queued.min.messages", "\(aheadRecords)"),
-                ("queued.max.messages.kbytes", "\(aheadBytes >> 10)"),
+                ("queued.min.messages", "\(prefetchedRecords)"),
+                ("queued.max.messages.kbytes", "\(prefetchedBytes >> 10)"),
                 ("fetch.message.max.bytes", "4194304"), ("fetch.max.bytes", "\(32 << 20)"),
                 ("receive.message.max.bytes", "100000000"),
             ])
@@ -65,7 +65,7 @@ final class KafkaConsumer {
     /// librdkafka stops fetching when it has fetched enough in advance. It checks this again
     /// only when the broker's thread has work, or after a second. The smallest possible request
     /// gives that thread work.
-    func fetchOn(_ partition: TopicPartition) {
+    func continueFetching(_ partition: TopicPartition) {
         let list = rd_kafka_topic_partition_list_new(1)
         let entry = rd_kafka_topic_partition_list_add(
             list, client.name(of: partition.topic), partition.partition)

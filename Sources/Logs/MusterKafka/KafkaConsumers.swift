@@ -21,7 +21,7 @@ final class KafkaConsumers: @unchecked Sendable {
         var position: Offset
         /// Whether the consumer fetches the partition.
         var isFetched = false
-        /// The records and bytes read since the last call of `fetchOn`.
+        /// The records and bytes read since the last call of `continueFetching`.
         var taken = (records: 0, bytes: 0)
         /// How many times in a row the next batch could not be decoded.
         var badBatches = 0
@@ -293,11 +293,11 @@ final class KafkaConsumers: @unchecked Sendable {
         part.taken.records += views.count
         part.taken.bytes += bytes
         // At this point about half of the records fetched in advance are still unread.
-        if part.taken.records > KafkaConsumer.aheadRecords / 2
-            || part.taken.bytes > KafkaConsumer.aheadBytes / 2
+        if part.taken.records > KafkaConsumer.prefetchedRecords / 2
+            || part.taken.bytes > KafkaConsumer.prefetchedBytes / 2
         {
             part.taken = (0, 0)
-            consumer.fetchOn(partition)
+            consumer.continueFetching(partition)
         }
         parts[partition] = part
         return batch

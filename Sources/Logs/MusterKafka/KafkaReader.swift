@@ -32,11 +32,11 @@ final class KafkaReader: LogReader {
 
     var isClosed: Bool { state.withLock { $0.isClosed } }
 
-    func assign(_ partition: TopicPartition, from offset: Offset) { note(partition, offset) }
+    func assign(_ partition: TopicPartition, from offset: Offset) { queueChange(partition, offset) }
 
-    func unassign(_ partition: TopicPartition) { note(partition, nil) }
+    func unassign(_ partition: TopicPartition) { queueChange(partition, nil) }
 
-    private func note(_ partition: TopicPartition, _ offset: Offset?) {
+    private func queueChange(_ partition: TopicPartition, _ offset: Offset?) {
         state.withLock { $0.changes.append((partition, offset)) }
         bell.ring()
         // If no `next` runs, the consumers would otherwise continue to fetch records.
@@ -68,7 +68,7 @@ final class KafkaReader: LogReader {
             isCancelled.open()
             bell.ring()
         }
-        // Readers of history also try what their user need not be allowed.
+        // A reader of history may try topics that its user may not read. That is no fault of the log.
         if purpose == .following, case .failure(let error) = result {
             access.note(error.fault, in: .reading)
         }
@@ -91,14 +91,14 @@ final class KafkaReader: LogReader {
         _ max: Int, until deadline: ContinuousClock.Instant, _ isCancelled: Latch
     ) throws(LogError) -> [RecordBatch] {
         while !isCancelled.isOpen {
-            let now = state.withLock { state in
+            let current = state.withLock { state in
                 defer { state.failure = nil }
                 return state
             }
-            if now.isClosed { throw .closed(log: access.query.options.url) }
+            if current.isClosed { throw .closed(log: access.query.options.url) }
             consumers.move(to: access.query)
             applyChanges()
-            if let failure = now.failure { throw failure }
+            if let failure = current.failure { throw failure }
             let batches = try consumers.next(max: max, until: min(deadline, .now + .seconds(1)))
             if !batches.isEmpty || ContinuousClock.now >= deadline { return batches }
         }

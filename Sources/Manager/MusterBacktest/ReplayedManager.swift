@@ -179,7 +179,7 @@ struct ReplayedManager {
             answers.append(.began(beginning(ask, partition)))
         case .halt(let reason), .restart(let reason):
             trouble = reason
-        case .read, .stopReading, .check, .say, .ended, .askInputEnds:
+        case .read, .stopReading, .check, .writeLogLine, .ended, .askInputEnds:
             break
         }
     }

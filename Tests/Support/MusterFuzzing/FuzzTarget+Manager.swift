@@ -187,7 +187,7 @@ struct ManagerWorld {
         case .read(let partition, let offset): reads[partition] = offset
         case .stopReading(let partition): reads[partition] = nil
         case .check, .askInputEnds: break
-        case .say(let remark):
+        case .writeLogLine(let remark):
             if remark.level == .error {
                 throw FuzzFailure("the manager reports an error: \(remark.text)")
             }

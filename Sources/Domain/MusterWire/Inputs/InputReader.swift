@@ -14,7 +14,7 @@ package final class InputReader {
         package var message: InputMessage
         package var event: CloudEvent
         /// Why a cluster without a `MemberList` refuses the message; nil if it does not.
-        package var objectionOfRaft: JSONReadError?
+        package var errorUnlessMemberList: JSONReadError?
 
         /// The correlation of everything that follows from this input. It defaults to the id.
         package var correlation: String { event.correlation ?? event.id }
@@ -71,7 +71,7 @@ package final class InputReader {
         let message = try InputMessage(type, on: topic, reading: data)
         return Incoming(
             message: message, event: event,
-            objectionOfRaft: try ShortForm.objection(to: message, data: data))
+            errorUnlessMemberList: try ShortForm.objection(to: message, data: data))
     }
 
     @inline(never)

@@ -138,7 +138,9 @@ enum PublishLines {
                     sentence: "the name \(name.text) begins or ends with a space",
                     pointer: "/data/cluster")
             }
-            if let objection = incoming.objectionOfRaft, names?.hasMemberList(cluster) == false {
+            if let objection = incoming.errorUnlessMemberList,
+                names?.hasMemberList(cluster) == false
+            {
                 throw objection
             }
             // The size limit includes the key.

@@ -126,7 +126,7 @@ private final class Running {
                 }
             }
         }
-        var pipe = curl_waitfd(fd: bell.bell, events: Int16(CURL_WAIT_POLLIN), revents: 0)
+        var pipe = curl_waitfd(fd: bell.readEnd, events: Int16(CURL_WAIT_POLLIN), revents: 0)
         curl_multi_wait(handle, &pipe, 1, 60_000, nil)
         if pipe.revents != 0 { bell.wait(atMost: .zero) }
     }

@@ -16,7 +16,7 @@ package struct LoopEffectBuffer: Sendable {
     }
 
     mutating func log(_ level: ManagerLogLine.Level, _ text: String, _ cluster: ClusterID? = nil) {
-        effects.append(.say(ManagerLogLine(level: level, text: text, cluster: cluster)))
+        effects.append(.writeLogLine(ManagerLogLine(level: level, text: text, cluster: cluster)))
     }
 
     /// The journal has every step. The manager's own log only says who has joined and left.

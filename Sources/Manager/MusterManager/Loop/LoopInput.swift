@@ -77,7 +77,7 @@ package enum LoopEffect: Sendable {
     /// Read the record again. If its hash differs, the log has lost its end, and the state must be
     /// rebuilt.
     case check(Position, Hash)
-    case say(ManagerLogLine)
+    case writeLogLine(ManagerLogLine)
     /// Discard everything and start again from the log.
     case restart(reason: String)
     /// The manager cannot continue without a person.

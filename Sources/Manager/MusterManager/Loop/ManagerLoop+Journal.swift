@@ -181,8 +181,9 @@ extension ManagerLoop {
         }
     }
 
-    /// An announcement has no answer. So the state keeps it for the next owner of the partition, until a
-    /// decision says that the log has acknowledged it.
+    /// Nobody answers the `addMember` and `removeMember` of a member list, so a successor could not
+    /// tell whether they were published. The state keeps them until a decision records that the log
+    /// has them. This asks for that decision.
     private mutating func notePublishedAnnouncements(of partition: Int32) {
         guard owned[partition]?.publishes == true else { return }
         for index in pipelines.indices where reader.clusters.span[index].partition == partition {

@@ -76,8 +76,9 @@ extension ManagerLoop {
         do {
             let incoming = try inputs.read(batch, index)
             guard let input = incoming.input(at: position, appended: appended) else { return }
-            // The rules see the input nevertheless, because a queued request may change the kind of its cluster.
-            if let objection = incoming.objectionOfRaft, !hasMemberList(input.cluster) {
+            // Such an input is quarantined and also queued: an earlier request in the queue may
+            // still turn the cluster into a member list, which then accepts the input.
+            if let objection = incoming.errorUnlessMemberList, !hasMemberList(input.cluster) {
                 quarantine(objection, batch, index, position)
             }
             // The journal stores the input as a structured CloudEvent.
@@ -195,7 +196,9 @@ extension ManagerLoop {
         }
         do throws(JSONReadError) {
             let incoming = try inputs.read(batch, index)
-            if let objection = incoming.objectionOfRaft, !hasMemberList(incoming.message.cluster) {
+            if let objection = incoming.errorUnlessMemberList,
+                !hasMemberList(incoming.message.cluster)
+            {
                 throw objection
             }
             addToEvidence(incoming.message, heard, isRepeated: isRepeated)

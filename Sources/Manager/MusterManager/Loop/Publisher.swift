@@ -188,7 +188,8 @@ package struct Publisher {
         for node in changed { changedViews.note(index, node, "") }
     }
 
-    /// The removed view may be the only one with the newest version of a list, so another one gets that.
+    /// Removes a node's view. It may be the only view with the newest version of the member list,
+    /// so the view of another node is published again.
     private mutating func forget(_ node: NodeID, of index: Int, _ context: Context) {
         changedViews.forget(index, node)
         let state = context.clusters.span[index].state

@@ -47,7 +47,7 @@ final class ManagerSession: Sendable {
         case restart([RecordTrace])
     }
 
-    /// - Parameter shares: the number of partitions in the journal's header.
+    /// - Parameter journalPartitionCount: the number of partitions in the journal's header.
     init(
         of manager: Manager, _ reader: any LogReader, _ presence: ManagerPresence,
         journalPartitionCount: Int32
@@ -245,7 +245,7 @@ final class ManagerSession: Sendable {
     private func drive(_ start: ManagerLoop) async throws -> Outcome {
         var loop = start
         var outcome: Outcome?
-        var (paceDue, suitsPace) = (Self.now, false)
+        var (nextPaceCheck, allClustersAllowPauses) = (Self.now, false)
         try await withThrowingDiscardingTaskGroup { tasks in
             while outcome == nil {
                 let deadline = loop.wakeUp.map {
@@ -268,13 +268,13 @@ final class ManagerSession: Sendable {
                 try perform(loop.handle(inputs, now: Self.now), &tasks, &outcome)
                 options.onTurn(loop.counts, loop.partitionCount)
                 options.onProjection?(loop.reader)
-                if Self.now >= paceDue {
-                    paceDue = Self.now + .milliseconds(500)
-                    suitsPace = loop.reader.clusters.allSatisfy {
+                if Self.now >= nextPaceCheck {
+                    nextPaceCheck = Self.now + .milliseconds(500)
+                    allClustersAllowPauses = loop.reader.clusters.allSatisfy {
                         $0.state.policy.map(ReadingPace.suits) ?? true
                     }
                 }
-                let mayPause = suitsPace && loop.pipelinesByDecisionToken.isEmpty
+                let mayPause = allClustersAllowPauses && loop.pipelinesByDecisionToken.isEmpty
                 mayPauseReader.store(mayPause, ordering: .relaxed)
                 if !mayPause, readerWakeUps.count == 0 { readerWakeUps.send(()) }
             }
@@ -302,7 +302,7 @@ final class ManagerSession: Sendable {
             case .stopReading(let partition): reader.unassign(partition)
             case .check(let position, let hash):
                 tasks.addTask { await self.restartIfRecordChanged(position, hash) }
-            case .say(let line): write(line)
+            case .writeLogLine(let line): write(line)
             case .restart(let reason):
                 logger.warning("the journal is read again", ["reason": .text(reason)])
                 outcome = .restart([])

@@ -198,7 +198,7 @@ extension World {
             if SHA256.hash(of: value) != hash {
                 throw violation(.nobodyGivesUp, "M\(index): a check finds another record")
             }
-        case .say(let remark):
+        case .writeLogLine(let remark):
             tell("M\(index) says: \(remark.text)")
             if remark.level == .error {
                 throw violation(.nobodyGivesUp, "M\(index): \(remark.text)")

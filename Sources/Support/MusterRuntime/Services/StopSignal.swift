@@ -44,14 +44,14 @@ package final class StopSignalWatch {
         self.signals = signals
         let pipe = WakePipe()
         let exchanged = Self.pipe.compareExchange(
-            expected: -1, desired: pipe.rope, ordering: .sequentiallyConsistent)
+            expected: -1, desired: pipe.writeEnd, ordering: .sequentiallyConsistent)
         precondition(exchanged.exchanged, "two watches for signals in one process")
         let queue = DispatchQueue(label: "muster.signals", qos: .userInteractive)
-        source = DispatchSource.makeReadSource(fileDescriptor: pipe.bell, queue: queue)
+        source = DispatchSource.makeReadSource(fileDescriptor: pipe.readEnd, queue: queue)
         var isFirst = true
         source.setEventHandler {
             var number: UInt8 = 0
-            while read(pipe.bell, &number, 1) == 1 {
+            while read(pipe.readEnd, &number, 1) == 1 {
                 guard let signal = signals.first(where: { $0.number == Int32(number) }) else {
                     continue
                 }

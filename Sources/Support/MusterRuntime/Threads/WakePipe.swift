@@ -5,10 +5,10 @@ import Glibc
 /// Thread: `wait` on one thread; `ring` on any thread. Owner of the descriptors: this object, which
 /// closes them with its last reference.
 package final class WakePipe: Sendable {
-    /// The read end, for the waiting thread.
-    package let bell: Int32
-    /// The write end. A C library can write to it to end the wait.
-    package let rope: Int32
+    /// The waiting thread polls this descriptor.
+    package let readEnd: Int32
+    /// A C library can write to this descriptor to end the wait.
+    package let writeEnd: Int32
 
     package init() {
         var ends: [Int32] = [-1, -1]
@@ -17,19 +17,19 @@ package final class WakePipe: Sendable {
             _ = fcntl(end, F_SETFL, O_NONBLOCK)
             _ = fcntl(end, F_SETFD, FD_CLOEXEC)
         }
-        (bell, rope) = (ends[0], ends[1])
+        (readEnd, writeEnd) = (ends[0], ends[1])
     }
 
     deinit {
-        close(bell)
-        close(rope)
+        close(readEnd)
+        close(writeEnd)
     }
 
     /// Ends the current wait, or the next one if no thread waits.
     package func ring() {
         var byte: UInt8 = 1
         // The write fails only if the pipe is full. Then the waiting thread wakes up anyway.
-        _ = write(rope, &byte, 1)
+        _ = write(writeEnd, &byte, 1)
     }
 
     /// Waits until `ring` is called or the time limit is reached. It may also return earlier.
@@ -40,7 +40,7 @@ package final class WakePipe: Sendable {
     ///     and discarded. Negative: none.
     package func wait(atMost limit: Duration?, or other: Int32 = -1) {
         var descriptors = [
-            pollfd(fd: bell, events: Int16(POLLIN), revents: 0),
+            pollfd(fd: readEnd, events: Int16(POLLIN), revents: 0),
             pollfd(fd: other, events: Int16(POLLIN), revents: 0),
         ]
         _ = poll(&descriptors, 2, limit.map(Self.milliseconds) ?? -1)
