@@ -56,7 +56,8 @@ struct ChangeCompletion: ComponentWithAllocator {
     }
 
     private var verdictCompletingRemoval: Verdict {
-        let joined: [Event] = change.newcomer.map { [.node(.joined($0.node))] } ?? []
+        let successor = refusalIfSuccessorWasRemoved == nil ? change.newcomer : nil
+        let joined: [Event] = successor.map { [.node(.joined($0.node))] } ?? []
         if nodeChange.isOldMemberInAnyGroup { return verdictIfStillMember(successorJoined: joined) }
         // Wait for membership commands in progress, because a replica move may still add the node
         // to a group.
@@ -87,7 +88,7 @@ struct ChangeCompletion: ComponentWithAllocator {
         }
         guard !isRemovalRecorded || !joined.isEmpty,
             let ending = NonEmptyEvents(nodeChange.eventsRecordingRemoval + joined)
-        else { return .act(nodeChange.eventsToEnd(nil)) }
+        else { return .act(nodeChange.eventsToEnd(refusalIfSuccessorWasRemoved)) }
         // The record ends the change, so the change starts again to keep its requests.
         if copies.expectsCopies(afterRecording: change) {
             return .act(ending.appending([nodeChange.eventRecordingStart(proofs: [])]))
@@ -96,7 +97,12 @@ struct ChangeCompletion: ComponentWithAllocator {
     }
 
     private var eventsAnsweringRemoval: [Event] {
-        change.eventsAnsweringRequests(copies.refusalIfCopiesAreMissing(after: change))
+        change.eventsAnsweringRequests(
+            refusalIfSuccessorWasRemoved ?? copies.refusalIfCopiesAreMissing(after: change))
+    }
+
+    private var refusalIfSuccessorWasRemoved: Refusal? {
+        change.newcomer.flatMap { nodeChange.refusalIfRemovedByOthers($0.node, on: $0.store) }
     }
 
     /// What a removal does that is already recorded, and only waits for copies; nil for other changes.

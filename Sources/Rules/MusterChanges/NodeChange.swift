@@ -197,12 +197,7 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
             {
                 return lostEntries
             }
-            // End the join if somebody has removed the node from all groups manually. Only a
-            // request may add it again.
-            guard let tombstone = tombstones[change.store], tombstone.reason == .external,
-                tombstone.at >= change.began, !cluster.isMember(node)
-            else { return nil }
-            return .tombstoned(node, tombstone.reason.rawValue)
+            return refusalIfRemovedByOthers(node, on: change.store)
         case .remove, .leave:
             if let reason = SecondMemberRemoval(allocator).reasonToEnd(change) { return reason }
             let hasWaitingRequests = !change.resumed.requests.isEmpty
@@ -231,6 +226,15 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
         case .transfer: return nodeState?.leaving == true ? .ended(node, .nodeLeaves) : nil
         case .promote, .demote: return nil
         }
+    }
+
+    /// The refusal if somebody has removed a joining node from all groups during this change. Only a
+    /// request may add it again.
+    func refusalIfRemovedByOthers(_ node: NodeID, on store: StoreID) -> Refusal? {
+        guard let tombstone = tombstones[store], tombstone.reason == .external,
+            tombstone.at >= change.began, !cluster.isMember(node)
+        else { return nil }
+        return .tombstoned(node, tombstone.reason.rawValue)
     }
 
     /// Why a stalled change is not tried again: its node is gone, or needs another change.

@@ -110,9 +110,12 @@ package struct DriftDetection: RuleComponent {
         guard let seat = seats[member.node, group],
             member.isOn(seat.store) || difference == .vanished
         else { return false }
-        // Once a replacement has removed the old member, no difference in the old member or its
-        // successor counts as drift, because the replacement handles it.
-        if let other = seat.instead, seat.step.removed || seats[other, group]?.step.removed == true
+        // Once a replacement has removed the old member, it handles each difference in that member
+        // and in its successor. That ends when the successor has its role, although the replacement
+        // may still wait for a stop or for copies.
+        let isFinishedSuccessor = seat.isDone && seat.want.isEntry
+        if let other = seat.instead, !isFinishedSuccessor,
+            seat.step.removed || seats[other, group]?.step.removed == true
         {
             return true
         }
