@@ -1,4 +1,5 @@
 import MusterModel
+import MusterViews
 import Testing
 
 /// The sentences that explain refusals.
@@ -20,6 +21,11 @@ import Testing
             let hasDetails = sentence.contains(/\b(n1|n3|g1|11|22|a text)\b/)
             #expect(hasDetails != plain.contains(code), "\(code): \(sentence)")
         }
+    }
+
+    @Test func `an advised command names each risked group once`() {
+        let command = CommandText(.remove(node: nodes[0]), riskedGroups: ["b", "a", "b"], of: nil)
+        #expect("\(command)".contains("--risk-group=b --risk-group=a --reason"))
     }
 
     /// Journals of other versions may contain fewer details.

@@ -219,7 +219,7 @@ def stop(is_listening: Callable[[], object]) -> None:
         RUN.unlink()
     if not ask_manager("stop") and (number := process()):
         os.kill(number, signal.SIGTERM)
-    server.wait(lambda: not (process() or is_watched() or is_listening()), "the server still runs; the setting `stop` has to end it")
+    server.wait(lambda: not (process() or is_watched() or is_listening()), "the server still runs; stop it by hand, or give the hooks the setting `stop`")
 
 
 def set_aside(*names: str) -> None:

@@ -36,8 +36,8 @@ def warnings(survey: Survey) -> list[str]:
 
 def warning(kind: str, names: str, versions: Iterable[str]) -> str:
     if kind == removal.DELETED:
-        return (f"the removal of this server would delete consumers without durable_name, such as {names}; "
-                "before a removal, create durable consumers in their place, and then delete them")
+        return (f"the removal of this server would delete consumers without durable_name, such as {names}, and the messages that an "
+                "interest stream keeps for them; before a removal, create durable consumers at their positions, and then delete the old ones")
     # In 2.9, a consumer whose replicas were raised can lose its leader or its latest acknowledgements at the next removal.
     if any(version.startswith("2.9.") for version in versions):
         remedy = "create them again at their positions with as many replicas, because NATS 2.9 does not add replicas reliably"

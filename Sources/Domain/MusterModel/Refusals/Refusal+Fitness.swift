@@ -19,7 +19,8 @@ extension Refusal {
         let subject = "its \(setting.name)"
         switch setting.relation {
         case .limit(let value?, let least?):
-            return "\(subject) is \(value), and the members need at least \(least)"
+            return "\(subject) is \(value), and the present data alone needs \(least), so use the "
+                + "value that the members have"
         case .release(let value?, let least?) where least == releaseMin:
             return "\(subject) is \(value), and the policy's release-min is \(least)"
         case .release(let value?, let least?):

@@ -15,8 +15,10 @@ extension CommandText {
         let (command, arguments, options) = Self.words(action)
         let name = principal.map { ["--as", $0.text] } ?? []
         let text = Self(command, arguments: arguments, options: options + name, of: cluster)
-        self = text.overriding(
-            overrides.compactMap(\.flag) + riskedGroups.map { "risk-group=\($0)" })
+        // A group can be at risk for several reasons.
+        var named: Set<String> = []
+        let groups = riskedGroups.filter { named.insert($0).inserted }
+        self = text.overriding(overrides.compactMap(\.flag) + groups.map { "risk-group=\($0)" })
     }
 
     /// The command with which anybody ends the claim.

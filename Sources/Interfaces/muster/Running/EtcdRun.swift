@@ -36,7 +36,8 @@ enum EtcdRun {
         }
         if let name = environment.keys.sorted().first(where: KeptEtcd.isReserved) {
             throw CommandError.usage(
-                "\(name) is set, but the agent gives etcd its directory and its members")
+                "\(name) is set, but the agent gives etcd its directory and its members",
+                advice: "unset \(name), or run etcd with hooks instead of --etcd-run")
         }
         // The agent's own checks say which of these settings is missing or wrong.
         guard let settings = KeptEtcdSettings(call.text) else { return nil }
