@@ -93,7 +93,7 @@ package struct CopyRebuilding: RuleComponent {
         return .wait(Wait(.refusal(refusalWhileRebuilding(copiesOf: unplaced)), until: .time(end)))
     }
 
-    /// The answer to the requests of a removal or replacement that waits no longer; nil if it is done.
+    /// Why a removal or replacement fails at the end of its wait for copies; nil if it is done.
     ///
     /// The wait also ends without whole copies: if the server of a new copy fails, or if no copy begins.
     package func refusalIfCopiesAreMissing(after change: Change) -> Refusal? {
