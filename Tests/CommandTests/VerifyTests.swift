@@ -149,7 +149,7 @@ struct VerifyTests {
             let head = try await head(scene)
             let expected = try await scene.muster(
                 "verify", "--file", "copy.txt", "--expect", head)
-            #expect(expected.status == 9 && expected.out.contains("its end was cut off"))
+            #expect(expected.status == 9 && expected.out.contains("it is broken there"))
             copy = lines
             copy.swapAt(3, 4)
             try await found("reordered", at: 4, saying: "lies before decision 3", in: copy)

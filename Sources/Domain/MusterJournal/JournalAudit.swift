@@ -297,7 +297,8 @@ package struct JournalAudit {
             let end = reader.state(of: cluster)?.head.sequence ?? SequenceNumber(0)
             let isRead = Self.isRead(cluster, reader, partitions)
             let isBroken = findings.contains {
-                $0.cluster == cluster && [.changed, .missing, .reordered].contains($0.kind)
+                $0.cluster == cluster
+                    && [.changed, .missing, .reordered, .openEnd].contains($0.kind)
             }
             let cause = isBroken ? "it is broken there" : "its end was cut off"
             for sequence in (expectations[cluster] ?? [:]).keys.sorted() {
