@@ -137,6 +137,16 @@ struct MembersTests {
         }
     }
 
+    @Test func `a question about a time before the first decision gets a warning`() async throws {
+        try await Scene.withList(playStory) { scene in
+            for (option, isEarly) in [("--at", true), ("--until", true), ("--since", false)] {
+                let run = await scene.muster.runInProcess(["members", option, "2000-01-01"])
+                #expect(run.status == 0, "\(option): \(run.err)")
+                #expect(run.out.contains("is before the first decision") == isEarly, "\(run.out)")
+            }
+        }
+    }
+
     @Test func `a report from a changed copy warns in every row, and ends with 3`() async throws {
         try await Scene.withList(playStory) { scene in
             let export = try scene.sqlite("SELECT value FROM records WHERE topic = 'journal'")

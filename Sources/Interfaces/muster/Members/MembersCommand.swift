@@ -107,7 +107,7 @@ enum MembersCommand {
         let readableUntil = troubles.map { query.decided($0.cluster)?.at ?? .zero }.min()
         return MembersReport(
             periods: periods.all, source: source.kind, start: periods.firstDecision,
-            end: readableUntil ?? source.end, lateQuestion: source.warning(about: span.latest),
-            gaps: gaps, troubles: troubles)
+            end: readableUntil ?? source.end, asked: span.latest,
+            lateQuestion: source.warning(about: span.latest), gaps: gaps, troubles: troubles)
     }
 }

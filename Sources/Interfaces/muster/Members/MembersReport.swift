@@ -12,6 +12,8 @@ struct MembersReport: ResultObject {
     let start: Timestamp?
     /// The end of the time for which all its clusters could be read.
     let end: Timestamp
+    /// The latest time that the question names; nil if it names none.
+    let asked: Timestamp?
     /// The warning that the question reaches beyond the source; nil if it does not.
     let lateQuestion: String?
     let gaps: [Gap]
@@ -38,7 +40,15 @@ struct MembersReport: ResultObject {
 
     private var warnings: [String] {
         let losses: [String] = gaps.map { "in cluster \($0.cluster), \($0.gap.sentence)" }
-        return losses + troubles.map(\.sentence.text) + [lateQuestion].compactMap(\.self)
+        return losses + troubles.map(\.sentence.text)
+            + [earlyQuestion, lateQuestion].compactMap(\.self)
+    }
+
+    /// An empty answer would otherwise read as if the cluster had had no members.
+    private var earlyQuestion: String? {
+        guard periods.isEmpty, let asked, let start, asked < start else { return nil }
+        return "\(Messages.moment(asked)) is before the first decision, so the \(source.rawValue) "
+            + "cannot tell who was a member then"
     }
 
     struct Gap: ResultObject {
