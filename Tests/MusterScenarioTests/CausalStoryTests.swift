@@ -55,6 +55,12 @@ import Testing
         #expect(lines.allSatisfy { $0["at"] != nil && $0["decisions"]?.elements.isEmpty == false })
     }
 
+    @Test func `the log says that a transfer moves the leadership, not the node`() async throws {
+        let script = Self.three + "request transfer g1 n2\nwait 1m"
+        let log = try await ScriptedLog.result("log", "--event", "sagaStarted", after: script)
+        #expect("\(log)".contains("the transfer of the leadership to n2 starts"))
+    }
+
     @Test func `a story leaves out earlier episodes`() async throws {
         let lines = try await story(of: "n4", after: Self.four + "silence n4\nwait 20m")
         #expect("\(lines.prefix(1))".contains("last heard"))

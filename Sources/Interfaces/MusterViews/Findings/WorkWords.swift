@@ -131,7 +131,7 @@ struct WorkWords {
     }
 
     private func name(_ change: Change) -> String {
-        "the \(Messages.noun(change.kind)) of \(change.node)"
+        Messages.name(change.kind, of: change.node)
     }
 
     private func name(_ work: StuckWork) -> String {
@@ -145,8 +145,7 @@ struct WorkWords {
         case .change(let node), .proposals(let node):
             var kind = state.changes[node]?.kind
             if case .repeats(let series) = work.kind { kind = series.aim.kind }
-            return kind.map { "the \(Messages.noun($0)) of \(node.text)" }
-                ?? "Muster's work on \(node.text)"
+            return kind.map { Messages.name($0, of: node) } ?? "Muster's work on \(node.text)"
         case .seat(let node, let group):
             guard let seat = state.seats[node, group] else { return node.text }
             return "\(Messages.wish(seat))\(group.map { " \($0.text)" } ?? ""), but "

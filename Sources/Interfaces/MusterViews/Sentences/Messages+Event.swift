@@ -225,9 +225,7 @@ extension Messages {
     private static func sentence(_ event: ChangeEvent) -> String {
         switch event {
         case .started(let change, let proofs):
-            "the \(noun(change.kind)) of \(change.node.text)"
-                + (change.newcomer.map { " by \($0.node.text)" } ?? "")
-                + " starts (\(change.reason.rawValue))" + warnings(proofs)
+            "\(name(change)) starts (\(change.reason.rawValue))" + warnings(proofs)
         case .stalled(let node, let refusal, let retryAt):
             "\(node.text): the change is stalled until \(moment(retryAt)): \(sentence(refusal))"
         case .superseded(let node, let kind):

@@ -83,14 +83,18 @@ package enum Messages {
         }
     }
 
-    /// A change with its nodes: `the replacement of n3 by n4`.
+    /// A change with its node: `the removal of n3`.
+    static func name(_ kind: Change.Kind, of node: NodeID) -> String {
+        kind == .transfer
+            ? "the transfer of the leadership to \(node)" : "the \(noun(kind)) of \(node)"
+    }
+
+    /// A change with all its nodes: `the replacement of n3 by n4`.
     static func name(_ change: Change) -> String {
-        if change.kind == .transfer { return "the transfer of the leadership to \(change.node)" }
         if change.newcomer?.node == change.node {
             return "the replacement of the disk of \(change.node)"
         }
-        return "the \(noun(change.kind)) of \(change.node)"
-            + (change.newcomer.map { " by \($0.node)" } ?? "")
+        return name(change.kind, of: change.node) + (change.newcomer.map { " by \($0.node)" } ?? "")
     }
 
     /// Why a change was started, after "because".

@@ -72,7 +72,7 @@ package struct SeatView: ResultObject {
         let change = state.owningChange(of: seat)
         let move = seat.owner == .move(group) ? state.groups[group]?.move : nil
         let by = change.principal.map { ", requested by \($0.text)" } ?? ""
-        let ofNode = "as part of the \(Messages.noun(change.kind)) of \(change.node.text)\(by)"
+        let ofNode = "as part of \(Messages.name(change.kind, of: change.node))\(by)"
         let why = move.map(because) ?? (seat.owner == nil ? "because its change ended" : ofNode)
         let progress =
             "the step is \(Messages.progress(seat.step.name))"
