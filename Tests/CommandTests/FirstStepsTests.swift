@@ -56,7 +56,7 @@ struct FirstStepsTests {
             try scene.write(lines.map { $0 + "\n" }.joined(), to: "facts.jsonl")
             let run = try await scene.muster("publish", "lines", "facts.jsonl", "--check")
             #expect(run.status == 0 && run.err.lines.count == 2, "\(run.err)")
-            #expect(run.err.contains(#"facts.jsonl:1: /data has the unknown member "adress""#))
+            #expect(run.err.contains(#"facts.jsonl:1: /data has the unknown field "adress""#))
             #expect(run.err.contains(#"did you mean "address"?"#))
             #expect(run.err.contains("/data/groups/0/view/members/0"), "\(run.err)")
         }

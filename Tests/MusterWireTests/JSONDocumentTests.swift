@@ -24,13 +24,13 @@ struct JSONDocumentTests {
         Broken("", 0, "nothing but white space"),
         Broken("  \n", 3, "nothing but white space"),
         Broken([0xEF, 0xBB, 0xBF] + Array("{}".utf8), 0, "byte order mark"),
-        Broken("{", 1, "member name"),
+        Broken("{", 1, "field name"),
         Broken("{\"a\"", 4, "a colon"),
         Broken("{\"a\":", 5, "a value, found the end"),
         Broken("{\"a\":1", 6, "a comma or }"),
-        Broken("{\"a\":1,", 7, "member name"),
-        Broken("{\"a\":1,}", 7, "member name"),
-        Broken("{a:1}", 1, "member name in quotes, found 'a'"),
+        Broken("{\"a\":1,", 7, "field name"),
+        Broken("{\"a\":1,}", 7, "field name"),
+        Broken("{a:1}", 1, "field name in quotes, found 'a'"),
         Broken("{'a':1}", 1, "found '''"),
         Broken("[1,2", 4, "a comma or ]"),
         Broken("[1 2]", 3, "after the element, found '2'"),
@@ -161,7 +161,7 @@ struct JSONDocumentTests {
         #expect(refusal(object(256)) == nil)
         let error = refusal("[{\"in\":\(object(257))}]")
         #expect(error?.pointer == "/0/in")
-        #expect(error?.sentence == "the object has 257 members; 256 are allowed")
+        #expect(error?.sentence == "the object has 257 fields; 256 are allowed")
         #expect(refusal(object(257), .exact) == nil)
     }
 }

@@ -40,14 +40,14 @@ struct JSONObjectTests {
             try take(["a", "c"], of: text, .exact)
         }
         #expect(error?.isUnknown == true)
-        #expect(error?.description == #"at /new: the member "new" is not known here"#)
+        #expect(error?.description == #"at /new: the field "new" is not known here"#)
     }
 
     @Test func `a duplicate member of a journal record is refused`() {
         let error = #expect(throws: JSONReadError.self) {
             try take(["a", "b"], of: #"{"a":1,"b":2,"a":3}"#, .exact)
         }
-        #expect(error?.description == #"at /a: the member "a" comes twice in one object"#)
+        #expect(error?.description == #"at /a: the field "a" comes twice in one object"#)
     }
 
     @Test func `the error for a missing member has its name and JSON pointer`() {
@@ -59,7 +59,7 @@ struct JSONObjectTests {
             }
         }
         #expect(error?.isUnknown == false)
-        #expect(error?.description == #"at /x/1/b~0c: the member "b~c" is missing"#)
+        #expect(error?.description == #"at /x/1/b~0c: the field "b~c" is missing"#)
         #expect(
             refusal(in: "{}") { root throws(JSONReadError) in
                 var object = try root.object()

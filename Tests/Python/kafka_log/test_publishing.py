@@ -141,7 +141,7 @@ class PublishingTests(unittest.TestCase):
             limit = time.monotonic() + TIMEOUT
             while True:
                 done = self.world.run("quarantine", "list", "-o", "json", check=False)
-                if 'the member \\"blank\\" is missing' in done.stdout:
+                if 'the field \\"blank\\" is missing' in done.stdout:
                     break
                 self.assertLess(time.monotonic(), limit, done.stdout[-1000:])
                 time.sleep(0.2)

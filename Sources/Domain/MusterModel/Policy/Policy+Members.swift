@@ -116,7 +116,7 @@ extension Policy {
             "The time after its return in which a node cannot be promoted or become leader."),
         .init(
             "removalDelay", .length(\.removalDelay),
-            "The time without heartbeats and contact before a node is removed."),
+            "The time for which a node has to be down before it is removed."),
         .init(
             "stabilization", .length(\.stabilization),
             "The time for which a learner must have caught up before its promotion."),

@@ -51,9 +51,9 @@ package final class SchemaShapes {
     /// The document with the named forms.
     package var document: SchemaNode {
         let about = """
-            Refer to a type as types.json#/$defs/NAME. Members are in the order in which Muster \
-            writes them. Optional members are omitted, never null. Unknown members are ignored in \
-            inputs and rejected in the journal. x-uniqueBy names the member that must be unique \
+            Refer to a type as types.json#/$defs/NAME. Fields are in the order in which Muster \
+            writes them. Optional fields are omitted, never null. Unknown fields are ignored in \
+            inputs and rejected in the journal. x-uniqueBy names the field that must be unique \
             in the list. The format muster-name means 1 to 255 bytes of UTF-8.
             """
         return [

@@ -51,7 +51,7 @@ package struct JSONObject {
     @inline(never)
     private func missing(_ name: StaticString) -> JSONReadError {
         JSONReadError(
-            sentence: "the member \(JSONExcerpt.quoted("\(name)")) is missing",
+            sentence: "the field \(JSONExcerpt.quoted("\(name)")) is missing",
             pointer: value.pointer + "/" + JSONValue.token("\(name)"))
     }
 
@@ -114,6 +114,6 @@ package struct JSONObject {
             }
             names.append(member.name)
         }
-        return value.invalid("an object with more members than can be checked")
+        return value.invalid("an object with more fields than can be checked")
     }
 }

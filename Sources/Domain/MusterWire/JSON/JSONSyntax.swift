@@ -50,7 +50,7 @@ struct JSONSyntax {
     /// Parses a value and the white space after it.
     private mutating func value() throws(JSONReadError) {
         switch byte {
-        case "{": try container(end: "}", "member")
+        case "{": try container(end: "}", "field")
         case "[": try container(end: "]", "element")
         case "\"": try string()
         case "t": try literal("true")
@@ -84,10 +84,10 @@ struct JSONSyntax {
     }
 
     private mutating func name() throws(JSONReadError) {
-        guard "\"" ~= byte else { throw unexpected("a member name in quotes") }
+        guard "\"" ~= byte else { throw unexpected("a field name in quotes") }
         try string()
         skipSpace()
-        guard skip(":") else { throw unexpected("a colon after the member name") }
+        guard skip(":") else { throw unexpected("a colon after the field name") }
         skipSpace()
     }
 

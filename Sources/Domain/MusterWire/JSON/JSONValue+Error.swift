@@ -23,14 +23,14 @@ extension JSONValue {
     /// An error about this member, whose name no reader asks for.
     @inline(never)
     var unknown: JSONReadError {
-        var error = invalid("the member \(name) is not known here")
+        var error = invalid("the field \(name) is not known here")
         error.isUnknown = true
         return error
     }
 
     /// An error about this member, whose name the object has already.
     @inline(never)
-    var repeated: JSONReadError { invalid("the member \(name) comes twice in one object") }
+    var repeated: JSONReadError { invalid("the field \(name) comes twice in one object") }
 
     private var name: String { JSONExcerpt.quoted(at(index - 1).textUnchecked.string) }
 

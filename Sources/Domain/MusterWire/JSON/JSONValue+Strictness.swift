@@ -29,7 +29,7 @@ extension JSONValue {
     private func checkNames() throws(JSONReadError) {
         if elementCount > JSONStrictness.membersMax {
             throw invalid(
-                "the object has \(elementCount) members; \(JSONStrictness.membersMax) are allowed")
+                "the object has \(elementCount) fields; \(JSONStrictness.membersMax) are allowed")
         }
         // Comparing a few names is faster than hashing them. For many, the time must not grow with
         // their square.

@@ -64,7 +64,7 @@ struct ShortForm {
             return JSONReadError(sentence: "the event is a nodeDown; \(exception)")
         }
         return JSONReadError(
-            sentence: "the member \"\(member)\" is missing; \(exception)",
+            sentence: "the field \"\(member)\" is missing; \(exception)",
             pointer: "\(data.pointer)/\(member)")
     }
 }

@@ -122,7 +122,7 @@ enum PublishLines {
                 let near = NearestWord.find(member.name, among: member.known)
                 let advice: EscapedText = near.map { "; did you mean \"\($0)\"?" } ?? ""
                 call.output.note(
-                    "\(file.name):\(number): \(member.pointer) has the unknown member "
+                    "\(file.name):\(number): \(member.pointer) has the unknown field "
                         + "\"\(member.name)\", which is ignored\(advice)")
             }
         }
