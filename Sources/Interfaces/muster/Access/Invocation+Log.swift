@@ -63,14 +63,16 @@ extension Invocation {
     /// Whether `--file` names a copy of the log.
     var readsCopy: Bool { !configuration[CommonOptions.copies.name].values.isEmpty }
 
-    /// Like `withHistory`, for an answer about the past. It first says which time the source covers.
+    /// Like `withHistory`, for an answer about the past. Afterwards it says which time the source
+    /// covers, because only the reading shows whether the journal still has its start.
     func withPast<Result>(_ body: (any EventLog, SourcePeriod) async throws -> Result) async throws
         -> Result
     {
         try await withHistory { log in
             let period = try await SourcePeriod(of: log, self)
+            let result = try await body(log, period)
             period.say(self)
-            return try await body(log, period)
+            return result
         }
     }
 
