@@ -1,7 +1,7 @@
 """Tests the reaction to events in a real etcd cluster with agents and a manager, while a client writes.
 
 Each test checks that all acknowledged writes exist at the end, and prints the measured times. docs/BENCHMARKS.md lists
-them. MUSTER_TEST_ETCD names a directory with another etcd and etcdctl.
+some. MUSTER_TEST_ETCD names a directory with another etcd and etcdctl.
 """
 import os
 import re
