@@ -121,14 +121,8 @@ class InstallTests(unittest.TestCase):
                 "usr/share/muster/Caddyfile", "usr/share/muster/alerts.md", "usr/libexec/muster/keep-agent-data",
                 "usr/libexec/muster/spare-servers", "usr/libexec/muster/muster-demo",
                 "usr/lib/systemd/system/muster-server@.service", "usr/share/muster/hooks/muster-server.rules",
-                *(f"usr/share/muster/hooks/zookeeper/{name}.py" for name in ("config", "ensemble", "founder", "links", "overlap", "snapshots")),
-                *(f"usr/share/muster/hooks/nats/{name}.py" for name in (
-                    "assignments", "barrier", "config", "divergence", "leftovers", "listing", "lostlog", "memory", "metalog", "s2",
-                    "stalls", "streams", "survey", "syntax")),
-                *(f"usr/share/muster/hooks/{engine}/{name}" for engine in ("nats", "zookeeper") for name in (
-                    "default", "checkStart", "checkStop", "guardUnit", "mayStart", "client.py", "restart.py", "server.py", "service.py", "units.py")),
-                *(f"usr/share/muster/{path.relative_to(ROOT / 'packaging')}" for engine in ("etcd", "rabbitmq")
-                  for path in (ROOT / "packaging/hooks" / engine).rglob("*") if path.is_file()),
+                *(f"usr/share/muster/{path.relative_to(ROOT / 'packaging')}" for engine in ("etcd", "rabbitmq", "nats", "zookeeper")
+                  for path in (ROOT / "packaging/hooks" / engine).rglob("*") if path.is_file() and path.suffix != ".pyc"),
                 *(f"usr/lib/systemd/system/{unit}" for unit in UNITS)})
             for page in ("man1/muster.1", "man1/muster-manager.1", "man1/muster-agent.1", "man5/muster.yaml.5"):
                 self.assertIn(f"usr/share/man/{page}", pages)
@@ -453,6 +447,7 @@ class NotifyTests(unittest.TestCase):
                 self.assertEqual(done.wait(timeout=PATIENCE), 0)
 
 
+@pytest.mark.step("chart-schema", "ci")
 class ChartTests(unittest.TestCase):
     def options(self, *words):
         return re.findall(r"(?m)^  (?:-., |    )--([a-z-]+)", run(MUSTER, *words).stdout)
