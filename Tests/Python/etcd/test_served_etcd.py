@@ -82,7 +82,7 @@ class ServedEtcdTests(SystemdCase):
     def restore_the_older_backup(self) -> None:
         self.manager.run("systemctl disable --now muster-manager; cp -r /var/lib/muster/muster.db.access /var/backups; rm -r /var/lib/muster")
         self.manager.run(script("A fresh machine"))
-        self.manager.run(script("Outages"))
+        self.manager.run(script("Restore under systemd"))
         self.wait("node/e4=member", "node/e4=up", "node/e3=removed", "group/etcd=healthy")
         self.assertEqual(self.ask("log", "--event", "commandIssued", "-o", "jsonl"), "")
         transfer = shlex.join(["muster", "transfer", "etcd", "e4", *WAIT])
