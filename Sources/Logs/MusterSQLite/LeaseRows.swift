@@ -53,7 +53,9 @@ final class LeaseRows {
             try renew(keeping: counts)
             renewed = now
         }
-        let names = try names(where: counts).union([member.name])
+        // A newcomer that came after the first query counts at the next check, which also renews.
+        let isAlone = listed == [member.name]
+        let names = try isAlone ? listed : names(where: counts).union([member.name])
         let journal = try table.topics().first { $0.topic == .journal }
         return PartitionShare.share(
             of: member.name, among: names.sorted(), partitions: journal?.partitions ?? 0)
