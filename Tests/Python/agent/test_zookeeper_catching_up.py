@@ -183,7 +183,8 @@ class OverlapTests(Stops, unittest.TestCase):
         self.begin(5)
         leader, (away, other, *_) = self.nodes[self.group()["leader"]], self.followers()
         numbers = {node.name: (node.data / "myid").read_text().strip() for node in self.founders}
-        self.assertEqual("upgrade to 3.9.4" in self.muster("status"), release() < (3, 9, 3))
+        if release() < (3, 9, 3):
+            self.wait_for_status("upgrade to 3.9.4")
         self.permit(away, "--wait")
         self.assert_waits(f"permit of {away.name}", leader, MUSTER_STOP="restart", MUSTER_PERMITTED=json.dumps([away.name]))
         if release() < (3, 9, 3):
@@ -200,6 +201,7 @@ class OverlapTests(Stops, unittest.TestCase):
         self.start_founder(away)
         self.wait_for_release()
         self.permit(leader, "--wait")
+        self.assertEqual("upgrade to 3.9.4" in self.muster("log"), release() < (3, 9, 3))
         self.assert_nothing_is_lost()
 
     def test_an_observer_gets_no_vote_during_a_permit(self):
