@@ -59,6 +59,8 @@ IS_LONE_ON = """begin
     {{ok, Queue}} = rabbit_amqqueue:lookup({{resource, <<"/">>, queue, <<"lone">>}}),
     #{{nodes := Nodes}} = amqqueue:get_type_state(Queue),
     length([1 || '{broker}' <- if is_map(Nodes) -> maps:keys(Nodes); true -> Nodes end]) end"""
+# Whether clients can read the stream `events` from the broker. RabbitMQ asks its coordinator in the same way.
+SERVES_EVENTS = f"""ok =:= element(1, rabbit_stream_coordinator:local_pid(maps:get(name, amqqueue:get_type_state({record("events")}))))"""
 COORDINATOR = "{rabbit_stream_coordinator, node()}"
 
 
@@ -653,6 +655,7 @@ class CopyTests(unittest.TestCase):
         self.victim.start()
         self.victim.until_started()
         until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
+        until("the broker serves its replica again", lambda: self.victim.evaluate(SERVES_EVENTS))
         self.assertEqual({*self.messages("events")}, {"old"})
 
     def test_a_broker_without_quorum_queues_is_started_on_a_new_disk_for_its_stream(self):
