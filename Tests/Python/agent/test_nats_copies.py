@@ -268,7 +268,15 @@ class ReplacedVolumeTests(Copies, unittest.TestCase):
         self.settle("the node is a member on the folder below the volume")
         return node, volume
 
+    def compact_meta_log(self):
+        """NATS 2.9 does that within two minutes, and after a deletion if its last snapshot is two seconds old."""
+        self.create("passing")
+        time.sleep(3)
+        self.request("$JS.API.STREAM.DELETE.passing")
+
     def mount(self, node, volume, settings=""):
+        # Otherwise the old server may find its removal in the log, and switch JetStream off. A test of its own covers that.
+        self.compact_meta_log()
         node.kill()
         node.own_settings = settings
         node.data.rename(node.home / "below-the-volume")
@@ -298,6 +306,26 @@ class ReplacedVolumeTests(Copies, unittest.TestCase):
             self.ask(lambda client, name=name: self.engine.prepare(client, name, 3))
         self.agent(node)
         self.assert_becomes_whole(node)
+
+    def test_unmounting_brings_the_leader_back_if_the_old_server_has_switched_itself_off(self):
+        if not self.ask(lambda client: client.info["version"]).startswith("2.9."):
+            self.skipTest("later releases do not add a server while they tell it of its removal")
+        node, volume = self.replace_on_empty_folder()
+        self.mount(node, volume)
+        # This is what a server leaves that has heard of its removal.
+        node.kill()
+        shutil.rmtree(node.data / "jetstream/$SYS/_js_/_meta_")
+        self.agent(node)
+        self.wait_for_status("group meta has lost its majority")
+
+        node.kill()
+        node.data.rename(volume)
+        (node.home / "below-the-volume").rename(node.data)
+        self.start("by-unit", ["sh", node.data / "muster-state/run"], MUSTER_DATA=str(node.data))
+        self.agent(node)
+        wait_for("the old server has left", lambda: eventually("its size", lambda: self.engine.size(self.founders[0])) == 3, every=1)
+        self.settle("the machine has one member")
+        self.assert_nothing_is_lost()
 
     def test_a_last_copy_on_the_volume_keeps_its_server(self):
         node, volume = self.replace_on_empty_folder()
