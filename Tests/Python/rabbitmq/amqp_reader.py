@@ -2,7 +2,7 @@
 import socket
 import struct
 
-from fixtures.patience import PATIENCE
+from fixtures.patience import PATIENCE, wait_for
 
 METHOD, HEADER, BODY = 1, 2, 3
 CONNECTION, CHANNEL, BASIC = 10, 20, 60
@@ -63,3 +63,15 @@ def read_stream(address, name, last):
         connection.call(1, BASIC, 20, b"\0\0" + short(name.encode()) + short(b"") + b"\0" + from_first)
         with connection.input:
             return list(iter(connection.next_message, last))
+
+
+def read_stream_once_served(address, name, last):
+    """The same for a broker that may just have started. RabbitMQ starts its replicas of streams a moment later."""
+    def attempt():
+        try:
+            return [read_stream(address, name, last)]
+        except AssertionError as refusal:
+            if "replica on the local node" not in str(refusal):
+                raise
+        return None
+    return wait_for(f"the broker serves its replica of {name}", attempt, every=0.5)[0]

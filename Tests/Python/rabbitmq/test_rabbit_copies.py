@@ -9,7 +9,7 @@ import unittest
 import pytest
 from fixtures.patience import PATIENCE
 
-from rabbitmq.amqp_reader import read_stream
+from rabbitmq.amqp_reader import read_stream_once_served
 from rabbitmq.harness import MODULE, POLICY, RabbitMuster, is_old, record, until
 from rabbitmq.rabbit_cluster import RabbitCluster
 from rabbitmq.test_rabbit_unit import may_start
@@ -59,8 +59,6 @@ IS_LONE_ON = """begin
     {{ok, Queue}} = rabbit_amqqueue:lookup({{resource, <<"/">>, queue, <<"lone">>}}),
     #{{nodes := Nodes}} = amqqueue:get_type_state(Queue),
     length([1 || '{broker}' <- if is_map(Nodes) -> maps:keys(Nodes); true -> Nodes end]) end"""
-# Whether clients can read the stream `events` from the broker. RabbitMQ asks its coordinator in the same way.
-SERVES_EVENTS = f"""ok =:= element(1, rabbit_stream_coordinator:local_pid(maps:get(name, amqqueue:get_type_state({record("events")}))))"""
 COORDINATOR = "{rabbit_stream_coordinator, node()}"
 
 
@@ -95,7 +93,8 @@ class CopyTests(unittest.TestCase):
     def messages(self, name):
         """What a client reads before a message that it has just published through the binding."""
         until(f"{name} accepts a message", lambda: self.publishes(name, "last"))
-        found = read_stream(("127.0.0.1", self.client.amqp), name, "last") if name in ("single", "events") else self.client.messages(name)
+        is_stream = name in ("single", "events")
+        found = read_stream_once_served(("127.0.0.1", self.client.amqp), name, "last") if is_stream else self.client.messages(name)
         return [text for text in found if text != "last"]
 
     def is_protected(self, name):
@@ -655,7 +654,6 @@ class CopyTests(unittest.TestCase):
         self.victim.start()
         self.victim.until_started()
         until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
-        until("the broker serves its replica again", lambda: self.victim.evaluate(SERVES_EVENTS))
         self.assertEqual({*self.messages("events")}, {"old"})
 
     def test_a_broker_without_quorum_queues_is_started_on_a_new_disk_for_its_stream(self):
@@ -671,7 +669,7 @@ class CopyTests(unittest.TestCase):
         until("the broker has a replica", lambda: self.victim.name in self.muster.voters()["orders"])
         until("the stream has its third copy", lambda: self.victim.evaluate(FILLED_COPIES) == 1)
         until("the stream accepts a message", lambda: self.publishes("events", "last"))
-        self.assertIn("old", read_stream(("127.0.0.1", self.victim.amqp), "events", "last"))
+        self.assertIn("old", read_stream_once_served(("127.0.0.1", self.victim.amqp), "events", "last"))
         until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0 and "not all copies" not in self.status())
 
     def test_the_queues_of_a_removed_broker_are_empty_elsewhere_when_a_person_has_given_them_up(self):

@@ -8,7 +8,7 @@ import unittest
 import pytest
 from fixtures.patience import PATIENCE
 
-from rabbitmq.amqp_reader import read_stream
+from rabbitmq.amqp_reader import read_stream_once_served
 from rabbitmq.harness import POLICY, RabbitMuster, is_old, until
 from rabbitmq.rabbit_cluster import RabbitCluster, program
 from rabbitmq.test_rabbit_unit import may_start
@@ -324,7 +324,7 @@ class PartitionTests(unittest.TestCase):
         until("status is well", lambda: self.muster.run("status", check=False).returncode == 0)
         for name, broker in (("events", self.first), ("other", self.victim)):
             until(f"{name} confirms a message", lambda name=name, broker=broker: broker.publish(name, "last"))
-            self.assertIn(broker.name, read_stream(("127.0.0.1", broker.amqp), name, "last"))
+            self.assertIn(broker.name, read_stream_once_served(("127.0.0.1", broker.amqp), name, "last"))
 
     def test_status_is_not_well_while_rabbitmq_counts_a_stopped_broker_without_queues(self):
         spare = self.cluster.new_broker()

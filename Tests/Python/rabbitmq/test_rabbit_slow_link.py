@@ -15,7 +15,7 @@ from fixtures.patience import PATIENCE
 from releases import fetching
 from runner import apart
 
-from rabbitmq.amqp_reader import read_stream
+from rabbitmq.amqp_reader import read_stream_once_served
 from rabbitmq.harness import POLICY, RabbitMuster, record
 from rabbitmq.rabbit_cluster import RabbitCluster
 
@@ -106,7 +106,7 @@ class SlowLinkTests(unittest.TestCase):
         until("the stream accepts the last message", lambda: self.running[0].publish("events", "last"))
         self.assert_has("orders", self.running[0].messages("orders"))
         for broker in self.running:
-            self.assert_has("events", read_stream(("127.0.0.1", broker.amqp), "events", "last"))
+            self.assert_has("events", read_stream_once_served(("127.0.0.1", broker.amqp), "events", "last"))
 
     def assert_has(self, name, texts):
         self.assertEqual({*self.client.confirmed[name]} - {text.split()[0] for text in texts}, set())
