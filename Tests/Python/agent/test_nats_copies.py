@@ -308,9 +308,9 @@ class ReplacedVolumeTests(Copies, unittest.TestCase):
         self.assert_becomes_whole(node)
 
     def test_unmounting_brings_the_leader_back_if_the_old_server_has_switched_itself_off(self):
+        node, volume = self.replace_on_empty_folder()
         if not self.ask(lambda client: client.info["version"]).startswith("2.9."):
             self.skipTest("later releases do not add a server while they tell it of its removal")
-        node, volume = self.replace_on_empty_folder()
         self.mount(node, volume)
         # This is what a server leaves that has heard of its removal.
         node.kill()
