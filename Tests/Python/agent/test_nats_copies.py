@@ -270,7 +270,8 @@ class ReplacedVolumeTests(Copies, unittest.TestCase):
 
     def compact_meta_log(self):
         """NATS 2.9 does that within two minutes, and after a deletion if its last snapshot is two seconds old."""
-        self.create("passing")
+        # Muster believes a deletion only later, and would protect a single replica until then.
+        self.ask(lambda client: self.engine.prepare(client, "passing", 3))
         time.sleep(3)
         self.request("$JS.API.STREAM.DELETE.passing")
 
@@ -323,8 +324,11 @@ class ReplacedVolumeTests(Copies, unittest.TestCase):
         (node.home / "below-the-volume").rename(node.data)
         self.start("by-unit", ["sh", node.data / "muster-state/run"], MUSTER_DATA=str(node.data))
         self.agent(node)
-        wait_for("the old server has left", lambda: eventually("its size", lambda: self.engine.size(self.founders[0])) == 3, every=1)
+        old_server = re.search(r"`muster remove (unknown-\S+) --dry-run`", self.wait_for_status("muster remove unknown-"))[1]
+        self.wait_until_allowed("remove", old_server)
+        self.muster("remove", old_server, "--timeout", "3m")
         self.settle("the machine has one member")
+        self.assertEqual(self.group()["desired"], 3)
         self.assert_nothing_is_lost()
 
     def test_a_last_copy_on_the_volume_keeps_its_server(self):
