@@ -324,9 +324,11 @@ class ReplacedVolumeTests(Copies, unittest.TestCase):
         (node.home / "below-the-volume").rename(node.data)
         self.start("by-unit", ["sh", node.data / "muster-state/run"], MUSTER_DATA=str(node.data))
         self.agent(node)
-        old_server = re.search(r"`muster remove (unknown-\S+) --dry-run`", self.wait_for_status("muster remove unknown-"))[1]
-        self.wait_until_allowed("remove", old_server)
-        self.muster("remove", old_server, "--timeout", "3m")
+        old_server = re.search(r"`muster remove (unknown-\w+)", self.wait_for_status("muster remove unknown-"))[1]
+        # The node has lost contact three times, so it counts as unstable.
+        removal = ("remove", old_server, "--damped", "--reason", "its volume is unmounted")
+        self.wait_until_allowed(*removal)
+        self.muster(*removal, "--timeout", "3m")
         self.settle("the machine has one member")
         self.assertEqual(self.group()["desired"], 3)
         self.assert_nothing_is_lost()
