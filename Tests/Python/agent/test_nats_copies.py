@@ -329,8 +329,13 @@ class ReplacedVolumeTests(Copies, unittest.TestCase):
         removal = ("remove", old_server, "--damped", "--reason", "its volume is unmounted")
         self.wait_until_allowed(*removal)
         self.muster(*removal, "--timeout", "3m")
-        self.settle("the machine has one member")
-        self.assertEqual(self.group()["desired"], 3)
+        # An unstable node counts as healthy only after up to half an hour, so NATS is asked whether it works.
+        wait_for("the stream has its three copies", lambda: self.current_followers("orders") == 2, every=1)
+        self.assertEqual(eventually("its size", lambda: self.engine.size(node)), 3)
+        self.assertEqual((self.group()["voters"], self.group()["desired"]), (sorted(self.nodes), 3))
+        self.muster("status")
+        before = len(self.acknowledged)
+        wait_for("the client writes", lambda: len(self.acknowledged) > before)
         self.assert_nothing_is_lost()
 
     def test_a_last_copy_on_the_volume_keeps_its_server(self):
