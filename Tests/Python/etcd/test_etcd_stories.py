@@ -3,6 +3,7 @@
 Each test checks that all acknowledged writes exist at the end, and prints the measured times. docs/BENCHMARKS.md lists
 some. MUSTER_TEST_ETCD names a directory with another etcd and etcdctl.
 """
+import contextlib
 import os
 import re
 import signal
@@ -112,9 +113,7 @@ class Stories(unittest.TestCase):
                 story.fault()
                 story.muster.run("remove", first.name, "--cluster", "kv", "--no-wait")
                 wait_for("the removal is commanded", lambda: ("removeMember", first.name) in story.actions())
-                # etcdctl may report a timeout although the member was removed. Then a second attempt does not find it.
-                wait_for("etcd removes the other", lambda: self.changes(story, "member", "remove", f"{identity:x}")
-                         or identity not in [int(each["ID"]) for each in post(leader.client, "cluster/member/list", {})["members"]])
+                self.remove_by_hand(story, leader, identity)
             finally:
                 agent.send_signal(signal.SIGCONT)
 
@@ -197,8 +196,7 @@ class Stories(unittest.TestCase):
             victim = next(server for server in story.etcd.servers if server is not leader)
             (identity,) = [int(each["ID"]) for each in listed if each["name"] == victim.name]
             story.is_meddled_with = True
-            # etcd refuses changes for some seconds after its start.
-            wait_for("etcd removes the member", lambda: self.changes(story, "member", "remove", f"{identity:x}"))
+            self.remove_by_hand(story, leader, identity)
             story.fault()
 
             def drifted():
@@ -211,8 +209,8 @@ class Stories(unittest.TestCase):
             story.over("adopted")
             fifth = story.etcd.new_server()
             added = time.monotonic()
-            wait_for("etcd takes the member",
-                     lambda: self.changes(story, "member", "add", fifth.name, f"--peer-urls={fifth.peer}"))
+            self.change_by_hand(story, leader, ("add", fifth.name, f"--peer-urls={fifth.peer}"),
+                                lambda members: [fifth.peer] in [each["peerURLs"] for each in members])
             told = time.monotonic()
             wait_for("the addition is told", lambda: " added member-" in drifted()[-1], every=0.02)
             story.note("an addition told after", told)
@@ -233,12 +231,20 @@ class Stories(unittest.TestCase):
             self.assertEqual(story.actions(), [("stopMember", victim.name)])
             story.note("an addition left alone for", added)
 
-    def changes(self, story, *words):
-        """Whether etcdctl succeeded."""
-        try:
-            return story.etcd.control(*words)
-        except subprocess.CalledProcessError:
-            return False
+    def change_by_hand(self, story, witness, words, is_changed):
+        """Runs `etcdctl member` until the change is in the list of members of the server `witness`.
+
+        etcd refuses changes for some seconds after its start. It can also make a change and fail to answer,
+        for example if the request went to the member that it removes. So the exit code does not tell the result.
+        """
+        def attempt():
+            with contextlib.suppress(subprocess.CalledProcessError):
+                story.etcd.control("member", *words)
+            return is_changed(post(witness.client, "cluster/member/list", {})["members"])
+        wait_for(f"etcdctl member {words[0]} takes effect", attempt)
+
+    def remove_by_hand(self, story, witness, identity):
+        self.change_by_hand(story, witness, ("remove", f"{identity:x}"), lambda members: identity not in [int(each["ID"]) for each in members])
 
     def test_the_manager_dies_in_each_step(self):
         # The time is long enough to stop a learner before it has caught up.
