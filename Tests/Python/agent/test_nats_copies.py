@@ -163,8 +163,9 @@ class VolumeTests(Copies, unittest.TestCase):
         # Automation has had every chance: the group has a usable view, and the leader has missed the server for long.
         self.nodes = {name: self.nodes[name] for name in sorted(self.nodes, key=holder.name.__eq__)}
         other = next(iter(self.nodes.values()))
-        wait_for("the server is missed", lambda: any(each["active"] > 40e9 for each in eventually(
-            "a leader answers", lambda: self.engine.meta_group(other))["replicas"]) or self.engine.size(other) != 3, every=1)
+        eventually("a leader answers", lambda: self.engine.meta_group(other))
+        # A new leader of NATS 2.15 tells no time for a server that it has never heard, so the test counts the time itself.
+        time.sleep(40)
         self.assertEqual(self.engine.size(other), 3)
         self.assertFalse((holder.data / "jetstream").exists())
         return holder, volume
