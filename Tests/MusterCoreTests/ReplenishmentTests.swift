@@ -64,8 +64,17 @@ struct ReplenishmentTests {
         #expect(scene.state.changes.isEmpty && scene.failures == [.copiesMissing])
     }
 
-    private mutating func removeUntilCopyBegins(on target: NodeID) {
-        let (gone, staying) = (nodes[1], [nodes[0], nodes[2]])
+    @Test mutating func `a copy that gets no new place holds a removal up for two leases`() throws {
+        removeUntilCopyIsDropped()
+        scene.state.at = try scene.state.at + #require(scene.state.policy).lease * 2
+        scene.work()
+        #expect(scene.state.changes.isEmpty && scene.failures.isEmpty)
+    }
+
+    private var staying: [NodeID] { [nodes[0], nodes[2]] }
+
+    private mutating func removeUntilCopyIsDropped() {
+        let gone = nodes[1]
         scene.report(CopyScene.stream("s", on: staying + [gone], wanted: 3), by: nodes[0])
         scene.state.nodes.update(gone) { $0.liveness = .down }
         scene.evidence = VotingGroup(count: 5, healthy: 0b11101, desired: 5).evidence
@@ -75,6 +84,13 @@ struct ReplenishmentTests {
         scene.work()
         // The engine has not chosen another node yet.
         #expect(!scene.state.isVoter(gone, in: VotingGroup.group) && !scene.state.changes.isEmpty)
+        scene.report(CopyScene.stream("s", on: staying, wanted: 3), by: nodes[0])
+        scene.work()
+        #expect(!scene.state.changes.isEmpty)
+    }
+
+    private mutating func removeUntilCopyBegins(on target: NodeID) {
+        removeUntilCopyIsDropped()
         scene.report(
             CopyScene.stream("s", on: staying, behind: [target], wanted: 3), by: nodes[0])
         scene.work()

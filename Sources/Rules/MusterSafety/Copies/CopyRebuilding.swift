@@ -60,8 +60,10 @@ package struct CopyRebuilding: RuleComponent {
                     since: lastStepTime ?? change.began))
         }
         // Wait two leases, so that the engine can choose new servers for the copies and the agents
-        // can report them.
-        let unplaced = reported.filter { $0.isOn(change.node) && !$0.belongsToEngine }
+        // can report them. Meanwhile a report may lack both the old and the new server, except where
+        // Muster places replicas: there the engine still counts the old one.
+        let unplaced = reported.filter { !$0.belongsToEngine }
+            .filter { $0.isOn(change.node) || $0.hasUnplacedCopies && !cluster.isPlaced }
         guard let lastStepTime, !change.isInPlace, !unplaced.isEmpty,
             case let end = lastStepTime + policy.lease * 2, !situation.hasReached(end)
         else { return nil }
