@@ -25,7 +25,8 @@ ALL = [
     Part("serving", 4),
     Part("simulation", 2, "test"),
     Part("upgrades", 4, patience=SLOW_SERVERS),
-    Part("etcd", 6),
+    # More clusters than these starve two cores for longer than the short leases of the stories.
+    Part("etcd", 4),
     Part("systemd", 4, patience=SLOW_SERVERS),
     Part("kafka", 4, patience=SLOW_SERVERS),
     Part("kafka-production", 3, patience=SLOW_SERVERS),
