@@ -90,6 +90,21 @@ struct EngineLimitsTests: Deciding {
         #expect(ask(.remove(node: one)) == .protectedQuorum)
     }
 
+    @Test mutating func `a new agent that has not reported yet may have copies too`() {
+        report(ProtectedGroups("s", copies: [two]), by: two)
+        state.nodes.update(one) { $0.started = VotingGroup.now }
+        #expect(ask(.remove(node: one)) == .protectedQuorum)
+        report(id: "7", by: one)
+        #expect(ask(.remove(node: one)) == nil)
+    }
+
+    @Test mutating func `an agent that reports no inventory for two leases has no copies`() throws {
+        report(ProtectedGroups("s", copies: [two]), by: two)
+        let started = VotingGroup.now - (try #require(state.policy)).lease * 2
+        state.nodes.update(one) { $0.started = started }
+        #expect(ask(.remove(node: one)) == nil)
+    }
+
     @Test mutating func `the last report of a dead node gives way to that of a living one`() {
         report(ProtectedGroups("s", copies: [one, two], behind: [three]), by: one)
         state.nodes.update(one) { $0.liveness = .down }

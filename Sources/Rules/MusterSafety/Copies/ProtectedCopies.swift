@@ -125,19 +125,27 @@ package struct ProtectedCopies: RuleComponent {
 
     /// The refusal if the engine may have placed copies on a server that no agent observes.
     private func refusalIfCopiesAreUnknown(on node: NodeID) -> Refusal? {
-        let isObserved = nodes.look(node) { nodeState in
-            nodeState.agent.isHeard
-                && !nodeState.problems.contains {
-                    $0.code == .unobserved || $0.code == .accessRefused
-                }
-        }
-        guard isObserved != true,
+        guard nodes.look(node, isObserved) != true,
             nodes.hasValue({
                 $0.inventory?.protected.contains { !$0.outlivesRemoval && $0.needed > 0 } ?? false
             }),
             serverLiveness.refusalIfLeaderReaches(node) != nil
         else { return nil }
+        if let due = nodes[node].flatMap(firstInventoryDue) { situation.scheduleWakeUp(at: due) }
         return .protectedQuorum(node, "")
+    }
+
+    /// Whether the node's agent would have reported the copies on its server.
+    private func isObserved(_ nodeState: NodeState) -> Bool {
+        nodeState.agent.isHeard
+            && !nodeState.problems.contains { $0.code == .unobserved || $0.code == .accessRefused }
+            && now >= firstInventoryDue(of: nodeState) ?? now
+    }
+
+    /// An agent does not publish an empty inventory. So having none means "no copies" only when the
+    /// agent has had time to ask its server. Nil if the node has an inventory.
+    private func firstInventoryDue(of nodeState: NodeState) -> Timestamp? {
+        nodeState.inventory == nil ? nodeState.started + policy.lease * 2 : nil
     }
 
     /// Whether the groups would have fewer reliable copies than they need without `node`.
