@@ -23,6 +23,10 @@ RECONNECTION = "[erlang:set_cookie(Node, erlang:get_cookie()) || Node <- mnesia:
 HALF_JOIN = """begin {ok, File} = dets:open_file(other, [{file, "%s"}, {keypos, 2}]), [{schema, schema, Old}] = dets:lookup(File, schema),
     New = #{ram_copies => [node()], disc_copies => proplists:get_value(disc_copies, Old) -- [node()], version => {{3, 0}, []}},
     dets:insert(File, {schema, schema, [{Key, maps:get(Key, New, Value)} || {Key, Value} <- Old]}), dets:close(File) end"""
+# Leaves what a partition can leave of an election: the record of the stream still names a former writer, on this broker.
+FORMER_WRITER = """begin Ended = spawn(fun() -> ok end),
+    Update = fun() -> rabbit_amqqueue:update({resource, <<"/">>, queue, <<"events">>}, fun(Q) -> amqqueue:set_pid(Q, Ended) end) end,
+    rabbit_misc:execute_mnesia_transaction(Update), 1 end"""
 
 
 class PartitionTests(unittest.TestCase):
@@ -118,6 +122,22 @@ class PartitionTests(unittest.TestCase):
         self.victim.until_started()
         until("status is well", lambda: self.muster.run("status", check=False).returncode == 0)
         self.assertEqual([self.second.messages(name) for name in ("older", "twin")], [[self.victim.name], [self.first.name]])
+
+    def test_a_stream_whose_record_names_a_former_writer_has_all_its_copies(self):
+        # No agent sees the stream with a true record.
+        for broker in self.cluster.brokers:
+            self.muster.ends(broker)
+        self.declares(self.first, "events", **{"x-queue-type": "stream", "x-initial-cluster-size": 3})
+        self.victim.evaluate(FORMER_WRITER)
+        for broker in self.cluster.brokers:
+            self.muster.beside(broker)
+        until("each agent has reported the stream",
+              lambda: len({each["node"] for each in self.muster.events("inventoryChanged") if "events" in each["sentence"]}) == 3)
+
+        answer = self.asks_to_stop(self.victim, "--wait")
+        self.assertEqual(answer.returncode, 0, answer.stdout + answer.stderr)
+        self.stops(self.victim)
+        until("the other copies confirm a message", lambda: self.first.publish("events", "later"))
 
     def test_a_broker_whose_mnesia_has_ended_is_no_side_and_gets_its_restart(self):
         self.declares(self.second, "kept")

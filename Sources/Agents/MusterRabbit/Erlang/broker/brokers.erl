@@ -124,7 +124,7 @@ dismiss(Text) ->
 
 %% Early releases delete each stream whose record names a writer on the broker that they forget.
 keeping_streams(Node, Forget) ->
-  Streams = [Q || Q <- streams(queues()), writer(Q) =:= Node],
+  Streams = [Q || Q <- streams(queues()), recorded_writer(Q) =:= Node],
   Ended = spawn(fun() -> ok end),
   [replace_pid(Q, amqqueue:get_pid(Q), Ended) || Q <- Streams],
   try Forget() after [replace_pid(Q, Ended, amqqueue:get_pid(Q)) || Q <- Streams] end.

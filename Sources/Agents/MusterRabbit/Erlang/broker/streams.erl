@@ -52,14 +52,24 @@ with_ends(Streams) ->
 
 counters(Nodes) -> answers_of(Nodes, osiris_counters, overview, [], fun erlang:is_map/1).
 
-position(Q, Counters) -> proplists:get_value(writer(Q), reached(Q, Counters)).
+position(Q, Counters) -> proplists:get_value(writer(Q, Counters), reached(Q, Counters)).
 
 reached(Q, Counters) ->
-  Role = fun(Node) -> case writer(Q) of Node -> osiris_writer; _ -> osiris_replica end end,
+  Writer = writer(Q, Counters),
+  Role = fun(Node) -> case Writer of Node -> osiris_writer; _ -> osiris_replica end end,
   [{Node, Offset + 1} || {Node, All} <- Counters, is_on(Q, Node),
     #{offset := Offset} <- [maps:get({Role(Node), amqqueue:get_name(Q)}, All, none)]].
 
-writer(Q) -> node(amqqueue:get_pid(Q)).
+%% The broker that runs the writer. The record only decides if none or several do, because it may
+%% keep a former writer for good: 3.10 does not repeat an update that a partition has interrupted.
+writer(Q, Counters) ->
+  Writer = {osiris_writer, amqqueue:get_name(Q)},
+  case [Node || {Node, All} <- Counters, is_map_key(Writer, All)] of
+    [Node] -> Node;
+    _ -> recorded_writer(Q)
+  end.
+
+recorded_writer(Q) -> node(amqqueue:get_pid(Q)).
 
 %% The brokers whose replicas have reached the position of the writer.
 current({undefined, _}) -> [];
