@@ -22,7 +22,8 @@ extension Refusal {
     ) {
         (_, node: NodeID, names: String) in
         names.isEmpty
-            ? "the server of \(node) runs, but no agent tells which protected groups it has; start or repair its agent"
+            ? "the server of \(node) runs, but no agent tells which protected groups it has; "
+                + "wait if its agent has just started, and otherwise start or repair that agent"
             : "without \(node), too few copies of these protected groups work: \(names)"
     }
 

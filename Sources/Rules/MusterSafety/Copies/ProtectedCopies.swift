@@ -131,7 +131,6 @@ package struct ProtectedCopies: RuleComponent {
             }),
             serverLiveness.refusalIfLeaderReaches(node) != nil
         else { return nil }
-        if let due = nodes[node].flatMap(firstInventoryDue) { situation.scheduleWakeUp(at: due) }
         return .protectedQuorum(node, "")
     }
 
@@ -139,13 +138,13 @@ package struct ProtectedCopies: RuleComponent {
     private func isObserved(_ nodeState: NodeState) -> Bool {
         nodeState.agent.isHeard
             && !nodeState.problems.contains { $0.code == .unobserved || $0.code == .accessRefused }
-            && now >= firstInventoryDue(of: nodeState) ?? now
+            && (nodeState.inventory != nil || hasHadTimeToReport(nodeState))
     }
 
     /// An agent does not publish an empty inventory. So having none means "no copies" only when the
-    /// agent has had time to ask its server. Nil if the node has an inventory.
-    private func firstInventoryDue(of nodeState: NodeState) -> Timestamp? {
-        nodeState.inventory == nil ? nodeState.started + policy.lease * 2 : nil
+    /// agent has had time to ask its server.
+    private func hasHadTimeToReport(_ nodeState: NodeState) -> Bool {
+        situation.hasReached(nodeState.started + policy.lease * 2)
     }
 
     /// Whether the groups would have fewer reliable copies than they need without `node`.
