@@ -1,4 +1,5 @@
 internal import MusterModel
+internal import MusterSafety
 internal import MusterState
 internal import MusterVerdicts
 
@@ -31,10 +32,24 @@ struct Repairs: ComponentWithAllocator {
         let planning = MovePlanning(allocator, for: initiator)
         return planning.plan(atMost: limit, in: ranked.sorted(by: <).map(\.2)) {
             group, state, placement in
-            repairMove(of: state, placement, ignoresBackoff: initiator == .person).map(
-                MovePlanning.GroupNeed.choice)
+            repairMove(of: group, state, placement, ignoresBackoff: initiator == .person)
+                .map(MovePlanning.GroupNeed.choice)
                 ?? .wait(planning.waitForTarget(in: group, placement))
         }
+    }
+
+    /// Whether placement counts on the member's vote.
+    ///
+    /// A server may be stopped or cut off while its agent is up. That alone moves no replica. But if
+    /// the member has to leave anyway, its repair must go before a move that waits for its vote.
+    func canVote(_ member: Member, in group: GroupID, on host: Placement.Host?) -> Bool {
+        guard let host, host.canVote(as: member) else { return false }
+        if host.mayKeepReplicas { return true }
+        let observed = ObservedGroup(situation, group)
+        guard observed.latestLeaderReport != nil, let view = observed.view(of: member.node) else {
+            return true
+        }
+        return observed.isParticipating(view)
     }
 
     /// The most urgent move that repairs the group's voters. A node that has lost its disk gets its
@@ -44,8 +59,8 @@ struct Repairs: ComponentWithAllocator {
     ///   - learner: a learner of the group, which may be promoted as the new replica.
     ///   - ignoresBackoff: whether to ignore the backoff of a target that has just failed.
     func moveRepairingVoters(
-        of state: GroupState, _ placement: Placement, with learner: NodeID? = nil,
-        ignoresBackoff: Bool = false
+        of group: GroupID, _ state: GroupState, _ placement: Placement,
+        with learner: NodeID? = nil, ignoresBackoff: Bool = false
     ) -> Placement.ChosenMove? {
         let members = state.configuration?.members ?? []
         let onLostDisks = members.filter { member in
@@ -59,7 +74,8 @@ struct Repairs: ComponentWithAllocator {
         // because the node may stay unfit for days. Wait only for a node that is held for
         // maintenance.
         let stranded = onLostDisks.first { !cluster.isHeld($0.node, at: now) }
-        let unableToVote = members.filter { !placement.canVote($0) }.map(\.node)
+        let unableToVote = members.filter { !canVote($0, in: group, on: placement.hosts[$0.node]) }
+            .map(\.node)
         func chooseRepair(without failed: NodeID?) -> Placement.ChosenMove? {
             var requirements = Placement.TargetRequirements(
                 bytes: state.bytes, excludedNode: failed)
@@ -95,16 +111,17 @@ struct Repairs: ComponentWithAllocator {
 
     /// The most urgent repair of a group; nil if none is possible. Learners that Muster has not
     /// added are removed first, except one that can be promoted to fill a missing replica.
-    private func repairMove(of state: GroupState, _ placement: Placement, ignoresBackoff: Bool)
-        -> Placement.ChosenMove?
-    {
+    private func repairMove(
+        of group: GroupID, _ state: GroupState, _ placement: Placement, ignoresBackoff: Bool
+    ) -> Placement.ChosenMove? {
         let learners = state.externallyAddedLearners(placement)
         let promotableLearner = learners.first {
             placement.canPromoteLearner($0)
                 && placement.hosts[$0.node]?.hasDiskSpace(for: state.bytes) == true
         }
         let repair = moveRepairingVoters(
-            of: state, placement, with: promotableLearner?.node, ignoresBackoff: ignoresBackoff)
+            of: group, state, placement, with: promotableLearner?.node,
+            ignoresBackoff: ignoresBackoff)
         // Remove every externally added learner that the repair will not promote. A learner on the
         // target node is removed too, if the learner's disk was lost.
         if let other = learners.first(where: {

@@ -299,7 +299,7 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
         // An operator's override allows dropping the replica, but only while no other node can take
         // it.
         return placement.hosts[old]?.mayDropReplicasWithoutSuccessor != true
-            || Repairs(allocator).moveRepairingVoters(of: state, placement)?.target != nil
+            || Repairs(allocator).moveRepairingVoters(of: group, state, placement)?.target != nil
     }
 
     /// A failed member that has to be repaired before this move continues; nil if there is none. A
@@ -311,8 +311,10 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
         if move.newNode == nil, let old = move.oldNode, state.member(old)?.role == .learner {
             return nil
         }
+        let repairs = Repairs(allocator)
         func canVote(_ node: NodeID) -> Bool {
-            state.member(node).map { placementHost(node)?.canVote(as: $0) ?? false } ?? true
+            guard let member = state.member(node) else { return true }
+            return repairs.canVote(member, in: group, on: placementHost(node))
         }
         if (state.configuration?.members ?? []).allSatisfy({ canVote($0.node) }) { return nil }
         let codes = ownedSeats.compactMap(\.step.blocked?.code)
@@ -335,8 +337,8 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
         // Offer this move's target to the repair explicitly. The target may look unavailable only
         // because this move has reserved it.
         let target = move.isTargetVoter(in: group, cluster) ? nil : move.newNode
-        let old = Repairs(allocator).moveRepairingVoters(
-            of: state, placementWithoutMove, with: target)?.source
+        let old = repairs.moveRepairingVoters(
+            of: group, state, placementWithoutMove, with: target)?.source
         return old != move.oldNode && old.map(canVote) == false ? old : nil
     }
 }
