@@ -49,17 +49,20 @@ package struct ServerLiveness: RuleComponent {
     /// Whether a leader has not reached the node's server for as long as a member may take to catch up.
     /// The server may run, for example without its data, but it makes no progress.
     func isUnreachedForLong(_ node: NodeID) -> Bool {
-        func isUnreached(in id: GroupID) -> Bool {
-            let group = ObservedGroup(situation, id)
-            guard let since = group.reports.member(node)?.outOfContactSince,
-                GroupAvailability(group).freshLeaderReport != nil
-            else { return false }
-            return situation.hasReached(since + policy.catchUpTimeout)
-        }
+        let limit = policy.catchUpTimeout
         let group = evidence.withoutRecordingReads {
-            cluster.groups(of: node).first(where: isUnreached)
+            cluster.groups(of: node).first { isUnreached(node, in: $0, for: limit) }
         }
-        return group.map(isUnreached) ?? false
+        return group.map { isUnreached(node, in: $0, for: limit) } ?? false
+    }
+
+    /// Whether the group's leader has reported for this long that it does not reach the member.
+    package func isUnreached(_ node: NodeID, in id: GroupID, for duration: Duration) -> Bool {
+        let group = ObservedGroup(situation, id)
+        guard let since = group.reports.member(node)?.outOfContactSince,
+            GroupAvailability(group).freshLeaderReport != nil
+        else { return false }
+        return situation.hasReached(since + duration)
     }
 
     /// Who has had contact with the node's server within the last lease; nil if no report shows that.

@@ -45,11 +45,8 @@ struct Repairs: ComponentWithAllocator {
     func canVote(_ member: Member, in group: GroupID, on host: Placement.Host?) -> Bool {
         guard let host, host.canVote(as: member) else { return false }
         if host.mayKeepReplicas { return true }
-        let observed = ObservedGroup(situation, group)
-        guard observed.latestLeaderReport != nil, let view = observed.view(of: member.node) else {
-            return true
-        }
-        return observed.isParticipating(view)
+        let silenceMax = policy.lease * Policy.downLeases
+        return !ServerLiveness(situation).isUnreached(member.node, in: group, for: silenceMax)
     }
 
     /// The most urgent move that repairs the group's voters. A node that has lost its disk gets its

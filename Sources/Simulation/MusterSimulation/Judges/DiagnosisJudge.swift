@@ -11,6 +11,8 @@ struct DiagnosisJudge {
     struct Memory {
         fileprivate var lastWithoutMajority: [GroupID: Timestamp] = [:]
         fileprivate var lastRunning: [NodeID: Timestamp] = [:]
+        /// When each member last took no part in its group.
+        private(set) var lastAbsent: [GroupID: [NodeID: Timestamp]] = [:]
         /// When a fault last appended an old report as if it were new.
         fileprivate var lastRepetition: Timestamp?
         private var repetitions = 0
@@ -26,6 +28,9 @@ struct DiagnosisJudge {
                 }
                 if model.leader == nil || voters < model.quorum {
                     lastWithoutMajority[id] = world.now
+                }
+                for (node, seat) in model.members where running[node]?.store != seat.store {
+                    lastAbsent[id, default: [:]][node] = world.now
                 }
             }
             noteServers(on: world.nodes, at: world.now)

@@ -76,7 +76,9 @@ package struct EndingJudge {
         case .replicaStillNeeded:
             return otherVoters.count { !isGivingUpReplicas($0, state) } < wanted
         case .repairComesFirst:
-            return group?.member(node) != nil && (hasOtherDisk || isImpaired(node, state))
+            let leavesWithoutServer = isGivingUpReplicas(node, state) && wasAbsent(node, from: id)
+            return group?.member(node) != nil
+                && (hasOtherDisk || isImpaired(node, state) || leavesWithoutServer)
         case .learnerLeavesFirst: return group?.member(node)?.role == .learner
         case .targetKeepsNoReplicas: return isGivingUpReplicas(node, state)
         case .targetHeld: return state.isHeld(node, at: after.at)
@@ -158,6 +160,15 @@ package struct EndingJudge {
             .slotPreempted, .balancingSuspended:
             return true
         }
+    }
+
+    /// Whether the member's server was stopped or cut off so recently that reports may still say so.
+    /// The journal does not record that, so the world is the only witness.
+    private func wasAbsent(_ node: NodeID, from group: GroupID?) -> Bool {
+        guard let group, let absent = world.diagnosisMemory.lastAbsent[group]?[node] else {
+            return false
+        }
+        return world.now - absent <= after.lease * Policy.downLeases
     }
 
     private func hadRecordedMembers(_ group: GroupID) -> Bool {
