@@ -3,6 +3,7 @@ import contextlib
 import json
 import os
 import pathlib
+import sys
 
 from fixtures import status_answer
 from fixtures.muster import Muster
@@ -47,6 +48,12 @@ class RabbitMuster(Muster):
         for name in ("startMember", "stopMember"):
             (self.hooks / name).write_text((SHIPPED / name).read_text().replace("exec systemctl", f"exec {control}"))
             (self.hooks / name).chmod(0o755)
+
+    def __exit__(self, kind, *more):
+        # With enterContext, a failed test looks like a passed one here. So the log of the step always gets the story.
+        if not kind:
+            print(self.decided(), self.said(), file=sys.stderr)
+        super().__exit__(kind, *more)
 
     def beside(self, broker, cluster="mq", cookie=None, data=None, program=None, more=(), hooks=True):
         """Starts the agent of a broker, and returns the file with what it writes."""
