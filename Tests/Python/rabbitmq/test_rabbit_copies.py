@@ -97,9 +97,10 @@ class CopyTests(unittest.TestCase):
         found = read_stream_once_served(("127.0.0.1", self.client.amqp), name, "last") if is_stream else self.client.messages(name)
         return [text for text in found if text != "last"]
 
-    def is_protected(self, name):
-        """Whether the newest inventory of the broker has the queue."""
-        sentences = [each["sentence"] for each in self.muster.events("inventoryChanged") if each["node"] == self.victim.name]
+    def is_protected(self, name, broker=None):
+        """Whether the newest inventory of the broker, by default the victim, has the queue."""
+        node = (broker or self.victim).name
+        sentences = [each["sentence"] for each in self.muster.events("inventoryChanged") if each["node"] == node]
         return bool(sentences) and name in sentences[-1]
 
     def powers_off(self):
@@ -547,7 +548,9 @@ class CopyTests(unittest.TestCase):
     def declares_stream(self):
         self.declares({"events": {"x-queue-type": "stream"}})
         until("all brokers have the message", lambda: all(each.evaluate(FILLED_COPIES) == 1 for each in self.cluster.brokers))
-        until("Muster knows the stream", lambda: self.is_protected("events"))
+        # Until the other agents have seen their copies, Muster has to take the victim's for the last one.
+        until("each agent has reported the stream", lambda: all(self.is_protected("events", each) for each in self.cluster.brokers))
+        until("the other copies count", lambda: self.muster.run("hold", self.victim.name, "--until-back", "--dry-run", check=False).returncode == 0)
 
     def test_a_coordinator_with_half_of_its_members_gets_its_majority_back(self):
         self.declares_stream()
