@@ -682,7 +682,10 @@ class CopyTests(unittest.TestCase):
         self.muster.run("configure", "--replicas", "2", "--voters-min", "2")
         self.powers_off()
         self.client = self.first
-        self.muster.request("remove", self.victim.name, "--risk-protected", "--reason", "the machine is broken", cluster="mq")
+        removal = ["remove", self.victim.name, "--risk-protected", "--reason", "the machine is broken"]
+        # The stream has just founded the coordinator. A member that lagged then counts as behind for some seconds.
+        until("the coordinator can spare the broker", lambda: self.muster.run(*removal, "--dry-run", check=False).returncode == 0)
+        self.muster.request(*removal, cluster="mq")
         until("RabbitMQ's cluster is without the broker", lambda: self.victim.name not in self.first.peers())
         self.assertEqual({name: self.messages(name) for name in queues}, {name: [] for name in queues})
 
