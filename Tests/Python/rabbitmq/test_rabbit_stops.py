@@ -1,7 +1,6 @@
 """Tests which planned stops of real brokers Muster allows. RabbitMQ's own check and its clients judge the answers.
-                                     whose metadata store is Khepri
 
-All tests share four brokers, and each test leaves them healthy.
+The four brokers keep their metadata in Khepri, and each test leaves them healthy.
 """
 import contextlib
 import re
@@ -77,6 +76,12 @@ class StopTests(unittest.TestCase):
     def are_queues_healthy(self):
         return all(len(each.get("healthy", [])) == 3 for each in self.muster.groups().values())
 
+    def reporters_of(self, name):
+        return {each["node"] for each in self.muster.events("inventoryChanged") if name in each["sentence"]}
+
+    def could_stop(self, broker):
+        return self.muster.run("hold", broker.name, "--until-back", "--dry-run", check=False).returncode == 0
+
     # What operators and clients do
 
     def asks_to_stop(self, broker, *more):
@@ -125,8 +130,12 @@ class StopTests(unittest.TestCase):
     def declares_stream(self, broker, name):
         """Returns the other two brokers with a replica."""
         self.declares(broker, name, arguments={"x-queue-type": "stream", "x-initial-cluster-size": 3})
-        until("the stream works", lambda: broker.publish(name, "first") and self.is_well())
-        return [each for each in self.brokers if each != broker and each.name in replicas(broker, name)]
+        until("the stream works", lambda: broker.publish(name, "first"))
+        holders = [each for each in self.brokers if each.name in replicas(broker, name)]
+        until("their agents have reported the stream", lambda: {each.name for each in holders} <= self.reporters_of(name))
+        # A copy that lagged while the stream was new counts as behind for some seconds.
+        until("all copies count", lambda: self.is_well() and all(map(self.could_stop, holders)))
+        return [each for each in holders if each != broker]
 
     def program(self, script):
         """A program for `muster upgrade`."""
@@ -297,6 +306,8 @@ class StopTests(unittest.TestCase):
         try:
             until("the others work without it", lambda: self.first.publish("events", "later") and self.first.publish("orders", "later"))
             until("Muster has its view", lambda: "events" in self.muster.status() or "no spare member" in self.muster.status())
+            # Until the other agents have reported the cut, Muster has to believe the broker that misses all other copies.
+            until("the others have contradicted it", lambda: self.could_stop(broker))
             self.assert_allowed(self.asks_to_stop(broker), "reaches only 1 of RabbitMQ's 4 brokers")
             self.assertNotIn("lost its majority", self.muster.status())
             self.assert_refused(self.asks_to_stop(self.first))
