@@ -242,6 +242,52 @@ class CopyTests(unittest.TestCase):
             self.assertLessEqual(arguments.items(), self.first.ask(f"queues/%2F/{name}?disable_stats=true")["arguments"].items())
         until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
 
+    def requires_mnesia(self):
+        if self.first.evaluate("case catch rabbit_khepri:is_enabled() of true -> 1; _ -> 0 end"):
+            self.skipTest("Khepri has one list of queues, which outlasts a restart")
+
+    def test_queues_of_a_lost_disk_are_also_kept_after_a_restart_of_all_other_brokers(self):
+        self.requires_mnesia()
+        self.muster.agents[self.victim.name].send_signal(signal.SIGSTOP)
+        self.declares(SINGLES)
+        self.powers_off()
+        others = self.cluster.brokers[:2]
+        for broker in others:
+            broker.signal(signal.SIGTERM)
+            broker.process.wait(PATIENCE)
+        for broker in others:
+            broker.start()
+        for broker in others:
+            broker.until_started()
+        self.victim.lose_disk()
+        self.muster.beside(self.victim)
+        self.assert_waits("the classic queue legacy", "the stream single", "the quorum queue lone")
+        self.gives_up(*SINGLES)
+        self.muster.starts(self.victim)
+        until("the broker has its replica again", self.is_whole)
+        self.assertEqual({name: self.messages(name) for name in SINGLES}, {name: [] for name in SINGLES})
+
+    def test_a_stream_that_awaits_its_first_writer_after_a_restart_outlasts_the_removal_of_its_last_writer(self):
+        self.requires_mnesia()
+        self.muster.run("configure", "--replicas", "2", "--voters-min", "2")
+        self.declares_stream()
+        self.muster.request("drain", self.victim.name, cluster="mq")
+        self.assertEqual(self.first.evaluate(f"node(amqqueue:get_pid({record('events')}))"), self.victim.name)
+        # This is the state between a restart of all brokers and the coordinator's election.
+        others = self.cluster.brokers[:2]
+        for broker in others:
+            broker.evaluate(f"ra:stop_server(coordination, {COORDINATOR})")
+        self.powers_off()
+        self.first.evaluate(f"mnesia:dirty_delete(rabbit_queue, amqqueue:get_name({record('events')}))")
+        dismissal = f'begin {MODULE}, Module:dismiss("{self.victim.name}") end'
+        self.assertEqual(self.first.evaluate(dismissal), "needed")
+
+        for broker in others:
+            broker.evaluate(f"ra:restart_server(coordination, {COORDINATOR})")
+        until("the broker can leave", lambda: self.first.evaluate(dismissal) == "ok")
+        self.client = self.first
+        self.assertEqual({*self.messages("events")}, {"old"})
+
     def test_a_named_queue_is_not_given_up_while_a_stopped_broker_has_its_messages(self):
         self.muster.run("configure", "--join", "observe")
         # With five brokers, a majority runs without two of them.

@@ -28,9 +28,14 @@ is_elsewhere(Q, Ends, Node) ->
 %% arguments and bindings exist all the time. If the broker returns, its streams continue there.
 give_up({Text, Returns, Names}) ->
   Node = binary_to_atom(Text, utf8),
-  [ok = give_up(Kind, Q, Node) || {Kind, Q} <- last_copies(Node, Returns),
-    lists:member(name(Q), Names), Kind =/= stream orelse not Returns],
+  [begin ok = give_up(Kind, Q, Node), recover_bindings(Q) end
+    || {Kind, Q} <- last_copies(Node, Returns), lists:member(name(Q), Names),
+    Kind =/= stream orelse not Returns],
   ok.
+
+%% With Mnesia, the bindings of a queue that was missing from RabbitMQ's list route no messages.
+recover_bindings(Q) ->
+  has(rabbit_binding, recover, 2) andalso rabbit_binding:recover([], [amqqueue:get_name(Q)]).
 
 give_up(stream, Q, Node) ->
   case recorded(Q) of
@@ -51,7 +56,6 @@ recover_classic(Q) ->
   Pid = apply(rabbit_amqqueue_sup_sup, start_queue_process, Arguments),
   {new, New} = gen_server2:call(Pid, {init, {self(), non_clean_shutdown}}, 20000),
   rabbit_amqqueue:start([New]),
-  has(rabbit_binding, recover, 2) andalso rabbit_binding:recover([], [amqqueue:get_name(Q)]),
   ok.
 
 %% The record gets a new stream of the coordinator, whose only replica is on this broker.

@@ -109,7 +109,21 @@ change_options(Q, Change) ->
 
 change_record(Q, Change) ->
   Update = fun() -> rabbit_amqqueue:update(amqqueue:get_name(Q), Change) end,
-  case has(rabbit_misc, execute_mnesia_transaction, 1) of
+  Changed = case has(rabbit_misc, execute_mnesia_transaction, 1) of
     true -> rabbit_misc:execute_mnesia_transaction(Update);
     false -> Update()
+  end,
+  case Changed =:= not_found andalso not has_khepri() of
+    true -> change_unlisted_record(Q, Change);
+    false -> Changed
   end.
+
+%% RabbitMQ changes only the queues in its list; see `unlisted_queues`.
+change_unlisted_record(Q, Change) ->
+  {atomic, Changed} = mnesia:sync_transaction(fun() ->
+    case mnesia:wread({rabbit_durable_queue, amqqueue:get_name(Q)}) of
+      [Now] -> New = Change(Now), mnesia:write(rabbit_durable_queue, New, write), New;
+      [] -> not_found
+    end
+  end),
+  Changed.

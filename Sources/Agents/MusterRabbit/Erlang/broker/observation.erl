@@ -110,7 +110,18 @@ is_taken(Q, Owners) -> maps:get(server(Q), Owners, name(Q)) =/= name(Q).
 %% the start both load the feature flags, and wait for each other.
 require_booted() -> rabbit:is_booted() orelse error(not_started_completely).
 
-queues() -> require_booted(), queues(node()).
+queues() ->
+  require_booted(),
+  Listed = queues(node()),
+  case has_khepri() of true -> Listed; false -> Listed ++ unlisted_queues(Listed) end.
+
+%% With Mnesia, RabbitMQ's list is in memory, and ends when all brokers stop. A quorum queue returns
+%% to it with its first member, and a stream with its next writer. Until then only the table of
+%% durable queues has them.
+unlisted_queues(Listed) ->
+  Names = mnesia:dirty_all_keys(rabbit_durable_queue) -- [amqqueue:get_name(Q) || Q <- Listed],
+  [Q || Name <- Names, Q <- mnesia:dirty_read(rabbit_durable_queue, Name),
+    is_quorum(Q) orelse is_stream(Q)].
 
 queues(Node) ->
   case call_on(Node, code, ensure_loaded, [rabbit_db_queue]) of
