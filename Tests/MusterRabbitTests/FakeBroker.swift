@@ -73,6 +73,7 @@ struct FakeBroker {
             "-eval",
             """
             [{ok, _} = c:c(F) || F <- filelib:wildcard("*.erl")], ok = mnesia:start(),
+            {atomic, ok} = mnesia:create_table(rabbit_durable_queue, []),
             file:write_file("ready", "").
             """,
         ]
