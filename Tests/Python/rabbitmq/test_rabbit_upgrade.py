@@ -74,7 +74,9 @@ class UpgradeTests(unittest.TestCase):
         brokers[0].control("enable_feature_flag", "khepri_db")
         brokers[0].declare(["later"])
         until("the new queue is known", lambda: "later" in muster.voters())
-        self.assertTrue(muster.is_placed(on=brokers), muster.voters())
+        self.assertEqual({frozenset(voters) for voters in muster.voters().values()}, {frozenset(each.name for each in brokers)})
+        # The new queue may make the leaders uneven.
+        until("all moves are done", lambda: muster.is_placed(on=brokers))
         self.assertEqual(self.stores(muster), stores)
 
     def stores(self, muster):
