@@ -244,7 +244,7 @@ class CopyTests(unittest.TestCase):
 
     def requires_mnesia(self):
         if self.first.evaluate("case catch rabbit_khepri:is_enabled() of true -> 1; _ -> 0 end"):
-            self.skipTest("Khepri has one list of queues, which outlasts a restart")
+            self.skipTest("this release uses Khepri, whose list of queues outlasts a restart")
 
     def test_queues_of_a_lost_disk_are_also_kept_after_a_restart_of_all_other_brokers(self):
         self.requires_mnesia()
