@@ -491,6 +491,12 @@ class CopyTests(unittest.TestCase):
         until("the join waits", lambda: newcomer.evaluate("length(element(2, process_info(whereis(rabbit_boot), monitored_by)))"))
         newcomer.declare(["late"])
         until("the queue has a message", lambda: newcomer.publish("late", "confirmed"))
+        # Erlang closes the port of a suspended listener a moment later. Here the ports of AMQP and HTTP take a second.
+        self.assertEqual(newcomer.evaluate("""length([sys:replace_state(Owner, fun(State) ->
+                Keeper = spawn(fun() -> monitor(process, Owner), receive {'DOWN', _, _, _, _} -> timer:sleep(1000) end end),
+                ok = gen_tcp:controlling_process(Port, Keeper), State end)
+            || Port <- erlang:ports(), {connected, Owner} <- [erlang:port_info(Port, connected)],
+                {supervisor, ranch_acceptors_sup, _} <- [proc_lib:initial_call(Owner)]])"""), 2)
         newcomer.evaluate("rabbit_boot ! go_on")
         self.assertEqual(until("the join has ended", lambda: newcomer.evaluate("persistent_term:get(joined, false)")), "has_queues")
         self.assertEqual(newcomer.messages("late"), ["confirmed"])

@@ -164,8 +164,15 @@ join_without_clients(Other) ->
       rabbit:start(),
       case Result of {kept, Why} -> Why; _ -> result(Result) end;
     _ ->
-      catch rabbit_maintenance:resume_all_client_listeners(),
+      resume_listeners(100),
       has_queues
+  end.
+
+%% Erlang closes the port of a suspended listener a moment later. Until then, the port is in use.
+resume_listeners(Left) ->
+  case catch rabbit_maintenance:resume_all_client_listeners() of
+    {error, _} when Left > 0 -> timer:sleep(50), resume_listeners(Left - 1);
+    Result -> Result
   end.
 
 %% The coordinator may have lost members since the start of this broker.
