@@ -31,6 +31,8 @@ class Story:
         def count(event):
             return sum(row["event"] == event and away in row["sentence"] for row in rows())
 
+        # The leader's report can make it a member before its own agent is heard, and only a node that was up goes down.
+        self.text("wait", "--for", f"node/{away}=up", "--timeout", "5m")
         self.leave()
         wait_for("the machine is down", lambda: count("nodeDown"), every=1)
         self.assertEqual(self.facts(), expected)
