@@ -29,7 +29,7 @@ struct Answer {
     }
 
     /// Parses a result, which is one value or one value on each line.
-    private static func parse(_ text: String) throws -> Any {
+    static func parse(_ text: String) throws -> Any {
         if text.isEmpty { return [Any]() }
         if let value = try? JSONSerialization.jsonObject(with: Data(text.utf8)) { return value }
         return try text.split(separator: "\n").map {

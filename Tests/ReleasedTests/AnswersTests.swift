@@ -17,11 +17,22 @@ import Testing
             var program = program
             program.now = try #require(head["now"] as? Int64)
             for line in lines.dropFirst() {
-                let earlier = try Answer(line: line)
-                let found = try await Answer(to: earlier.words, by: program)
-                    .differences(from: earlier)
-                #expect(found.isEmpty, "\(earlier.words): \(found.prefix(10))")
+                let (words, found) = try await differences(from: line, of: log, program)
+                #expect(found.isEmpty, "\(words): \(found.prefix(10))")
             }
         }
+    }
+
+    private func differences(from line: Data, of log: FrozenLog, _ program: Program) async throws
+        -> (words: [String], found: [String])
+    {
+        if log.hasLists {
+            let earlier = try ListAnswer(line: line)
+            let answer = try await ListAnswer(to: earlier.words, by: program)
+            return (earlier.words, answer.differences(from: earlier))
+        }
+        let earlier = try Answer(line: line)
+        let answer = try await Answer(to: earlier.words, by: program)
+        return (earlier.words, answer.differences(from: earlier))
     }
 }

@@ -6,7 +6,8 @@ import Testing
 /// Back-tests of released logs with their own policy. They must repeat the recorded decisions.
 @Suite(.enabled(if: Sweeps.areWanted), .timeLimit(.minutes(30)))
 struct BacktestTests {
-    @Test(arguments: FrozenRelease.logs)
+    /// The frozen lists change their policy on the way, so no single policy repeats their decisions.
+    @Test(arguments: FrozenRelease.logs.filter { !$0.hasLists })
     func `a back-test with the recorded policy finds no difference`(_ log: FrozenLog) async throws {
         try await log.withCopy { program in
             let clusters = try await clusters(program)

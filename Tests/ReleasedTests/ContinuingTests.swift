@@ -94,17 +94,44 @@ import Testing
     @Test(arguments: FrozenRelease.all)
     func `a journal that Kafka's consumer printed is intact`(_ release: FrozenRelease) async throws
     {
-        let names = release.files(ending: ".txt.gz").filter { $0.hasPrefix("kafka.journal-") }
+        let names = release.files(ending: ".txt.gz").filter { $0.contains(".journal-") }
         try #require(!names.isEmpty)
-        try await TemporaryFolder.with { folder in
-            var words = ["verify"]
-            for name in names {
-                let file = folder.appending(path: name)
-                try release.unpacked("\(name).txt").write(to: file)
-                words += ["--file", file.path()]
+        for partitions in Dictionary(grouping: names, by: { $0.prefix { $0 != "." } }).values {
+            try await TemporaryFolder.with { folder in
+                var words = ["verify"]
+                for name in partitions {
+                    let file = folder.appending(path: name)
+                    try release.unpacked("\(name).txt").write(to: file)
+                    words += ["--file", file.path()]
+                }
+                let run = await Program(folder: folder)(words)
+                #expect(run.code == 0 && run.out.contains("intact"), "\(run.out) \(run.err)")
             }
-            let run = await Program(folder: folder)(words)
-            #expect(run.code == 0 && run.out.contains("intact"), "\(run.out) \(run.err)")
+        }
+    }
+
+    @Test(arguments: FrozenRelease.logs.filter { $0.name == "lists" })
+    func `an open copy ends with its command, and answers the request that waits`(_ log: FrozenLog)
+        async throws
+    {
+        try await log.withCopy { program in
+            try program.change("UPDATE topics SET retention = NULL")
+            let only = ["--cluster", "waiting-add"]
+            let listed = await program(["topics", "commands", "-o", "json"] + only)
+            let result = try Answer.parse(listed.out) as? [String: [[String: Any]]]
+            let copy = try #require(result?["commands"]?.last?["id"] as? String)
+            _ = try await program.managed {
+                for words in [
+                    ["publish", "synced", "--node", "n2", "--command", copy],
+                    ["wait", "--for", "node/n2=member", "--for", "request/add-n2=ended"]
+                        + ["--timeout", "2m"],
+                ] {
+                    let run = await program(words + only)
+                    #expect(run.code == 0, "\(run.out) \(run.err)")
+                }
+            }
+            let members = try await ListAnswer(to: ["nodes"] + only, by: program)
+            #expect(members.lines.contains("/nodes[1]/memberSince = 2"), "\(members.lines)")
         }
     }
 

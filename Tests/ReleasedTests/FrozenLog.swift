@@ -19,6 +19,9 @@ struct FrozenLog: Sendable, CustomTestStringConvertible {
 
     var testDescription: String { "\(name) of release \(release.number)" }
 
+    /// Whether `Tests/Released/member_lists.py` has made its clusters.
+    var hasLists: Bool { name.hasPrefix("lists") }
+
     /// Runs the body with an unpacked copy of the log and the settings of the release. The copy is
     /// removed afterwards.
     func withCopy<Result>(_ body: (Program) async throws -> Result) async throws -> Result {

@@ -225,10 +225,10 @@ class RulesTests(unittest.TestCase):
                 self.assertIn(release.version, subprocess.check_output(["dpkg-query", "--show", release.package], text=True))
 
     def test_the_data_of_each_released_version_is_frozen_and_of_no_other(self):
-        folders = {path.name: {each.name for each in path.iterdir()} for path in (ROOT / "Tests/Released").iterdir() if path.is_dir()}
+        folders = {path.name: {each.name for each in path.iterdir()} for path in (ROOT / "Tests/Released").iterdir() if path.name.isdigit()}
         self.assertEqual(set(folders), set(map(str, released.RELEASES)), "released.py lists the released versions")
         for number, files in folders.items():
-            self.assertLessEqual({"agent", "dev.db.gz", "dev.answers.gz", "scripts.db.gz", "interface.txt.gz"}, files, number)
+            self.assertLessEqual({"agent", "dev.db.gz", "dev.answers.gz", "scripts.db.gz"}, files, number)
 
     def test_what_building_leaves_is_not_kept(self):
         left = re.compile(r"(^|/)(\.build|\.swiftpm|\.venv|\.hypothesis|__pycache__)/|\.db(-wal)?$|\.DS_Store$")

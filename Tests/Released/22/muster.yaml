@@ -1,0 +1,41 @@
+# Every setting of a manager, an agent and a command.
+log: sqlite:muster.db
+kafka:
+  security.protocol: SASL_SSL
+  sasl.mechanism: SCRAM-SHA-512
+cluster: orders
+partitions: 8
+replication: 3
+manager-group: keepers
+allow-short-removal-delay: true
+checkpoint-interval: 10s
+node: n1
+data: /var/lib/orders
+role: replica
+address: n1.example:4000
+zone: a
+hooks: /etc/muster/hooks
+hook-limit: 2m
+beat-every: 1500ms
+observe-every: 1s
+watch: tcp://127.0.0.1:4000
+watch-every: 5s
+observer: prober
+etcd: https://127.0.0.1:2379
+etcd-group: main
+etcd-metrics: http://127.0.0.1:2381
+etcd-other: https://n2.example:2379
+etcd-password-file: /etc/muster/etcd-password
+etcd-peer: https://n1.example:2380
+etcd-prefix: keepers/
+etcd-user: muster
+tls-authority: /etc/muster/ca.pem
+tls-certificate: /etc/muster/agent.pem
+tls-key: /etc/muster/agent.key
+source: /orders/deploy
+as: lia
+output: json
+color: never
+time-format: iso
+log-level: info
+log-format: json

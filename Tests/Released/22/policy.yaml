@@ -1,0 +1,31 @@
+# As muster policy -o yaml prints it; no field has its default.
+join: propose
+promotion: propose
+removal: propose
+replacement: observe
+joinPolicy: listed
+listed:
+  - n1
+  - n2
+votersMin: 2
+votersMax: 9
+learnersMax: 2
+concurrentSyncsMax: 3
+concurrentSyncsPerSourceMax: 2
+attemptsMax: 7
+heartbeatInterval: "2s"
+lease: "8s"
+trustDelay: "45s"
+removalDelay: "7m"
+stabilization: "9s"
+catchUpTimeout: "12m"
+observationInterval: "1s500ms"
+observationAgeMax: "6s"
+changeLimit: "25s"
+transferLimit: "15s"
+observeLimit: "7s"
+startLimit: "1m30s"
+copyLimit: "3m"
+backoffMin: "2s"
+backoffMax: "2m"
+stallRetry: "15m"
