@@ -1,7 +1,7 @@
 /// The version of this program.
 package enum Release {
     /// The version that `muster --version` prints and every decision contains.
-    package static let version = "0.46.0"
+    package static let version = "0.47.0"
 
     /// Whether another version is later; false if it is no version.
     static func isBefore(_ other: String) -> Bool { isEarlier(version, other) }
