@@ -26,11 +26,6 @@ package struct FrozenRelease: Sendable {
         }
     }()
 
-    /// The release that is being created. `MUSTER_FREEZE` is its number.
-    package static let frozen = all.first {
-        "\($0.number)" == ProcessInfo.processInfo.environment["MUSTER_FREEZE"]
-    }
-
     /// The names of the files with this ending, sorted and without the ending.
     package func files(ending: String) -> [String] {
         let names = (try? FileManager.default.contentsOfDirectory(atPath: folder.path())) ?? []
