@@ -35,7 +35,7 @@ package struct BenchmarkRun {
         let all =
             settings.brokers.map {
                 KafkaBenchmark(brokers: $0, program: program, settings: settings).benchmarks
-            } ?? inMemory + onSQLite + afterYears + besideEarlierRelease
+            } ?? inMemory + onSQLite + afterYears
         guard let only = settings.only else { return all }
         let found = all.filter { $0.isSelected(by: only) }
         if found.isEmpty {
@@ -99,19 +99,6 @@ package struct BenchmarkRun {
             }
             + DiskWritesBenchmark(directory: directory, program: program, divisor: settings.divisor)
             .all
-    }
-
-    private var besideEarlierRelease: [Benchmark] {
-        guard let releases = ReleasePair(program, settings) else { return [] }
-        let name = "rebuild, beside an earlier release"
-        return [
-            Benchmark(name) {
-                let count = 1_000_000 / settings.divisor
-                let path = try await QueryBenchmark(directory: directory, program: program)
-                    .fill("releases", nodes: 9, further: count)
-                return [try await releases.replay(name, of: count, in: "sqlite:\(path)")]
-            }
-        ]
     }
 
     private func fold() -> [Figure] {

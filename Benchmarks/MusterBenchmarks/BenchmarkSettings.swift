@@ -17,8 +17,6 @@ package struct BenchmarkSettings: Sendable {
     package var clusterCount = 100
     /// The number of nodes that have come and gone, before the division.
     package var removedCount = 10_000
-    /// The path of the `muster` of an earlier release whose speed has to be kept; nil: none.
-    package var earlierProgram: String?
 
     /// How often programs take turns when they are compared.
     var rounds: Int { divisor < 100 ? 5 : 1 }
@@ -40,7 +38,6 @@ package struct BenchmarkSettings: Sendable {
             case ("--only", let name?): only = name
             case ("--brokers", let servers?): brokers = servers
             case ("--login", let folder?): login = folder
-            case ("--beside", let path?): earlierProgram = path
             case ("--divide", let text?): divisor = try Self.number(text, of: argument)
             case ("--clusters", let text?): clusterCount = try Self.number(text, of: argument)
             case ("--removed", let text?): removedCount = try Self.number(text, of: argument)
@@ -48,7 +45,7 @@ package struct BenchmarkSettings: Sendable {
                 throw BenchmarkFailure(
                     "unknown argument \(argument) \(value ?? ""); usage: "
                         + "scripts/bench [--kafka] [-o json|table] [--only NAME] [--divide N] [--long] "
-                        + "[--clusters N] [--removed N] [--beside MUSTER]"
+                        + "[--clusters N] [--removed N]"
                 )
             }
         }

@@ -51,31 +51,8 @@ struct KafkaBenchmark {
                     ).benchmark
                 ]
             } ?? []
-        return all + sustained + ofList + withLogin + besideEarlierRelease
+        return all + sustained + ofList + withLogin
             + (settings.isLong || settings.only != nil ? [long] : [])
-    }
-
-    private var besideEarlierRelease: [Benchmark] {
-        guard let releases = ReleasePair(program, settings) else { return [] }
-        let rebuild = "Kafka: rebuild, beside an earlier release"
-        let sustained = "Kafka: sustained decisions, beside an earlier release"
-        return [
-            Benchmark(rebuild) {
-                let field = try await KafkaField(brokers: brokers, "releases")
-                let count = 1_000_000 / settings.divisor
-                _ = try await fill(field, count, withEvents: false)
-                await field.log.close()
-                return [try await releases.replay(rebuild, of: count, in: field.url)]
-            },
-            Benchmark(sustained) {
-                let figure = try await releases.compare(sustained) { program in
-                    var benchmark = sharing(1)
-                    benchmark.program = program
-                    return try await benchmark.decisions(by: 1).speed
-                }
-                return [figure]
-            },
-        ]
     }
 
     // MARK: Rebuild

@@ -89,7 +89,7 @@ import Testing
             let brokers =
                 name.hasPrefix("Kafka") ? ["--brokers", "unused", "--login", "unused"] : []
             let run = BenchmarkRun(
-                try BenchmarkSettings(["--only", name, "--beside", "unused"] + brokers))
+                try BenchmarkSettings(["--only", name] + brokers))
             let figuresMax =
                 name.hasPrefix("5000 groups") || name.contains("removed nodes") ? 14 : 5
             #expect(try (1...figuresMax).contains(run.names().count), "\(name)")

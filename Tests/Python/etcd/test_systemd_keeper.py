@@ -1,6 +1,4 @@
 """Upgrades, restarts and removes Muster on a machine with a real systemd, beside an etcd of `--etcd-run`. It needs root."""
-import os
-import pathlib
 import re
 import shutil
 import subprocess
@@ -8,7 +6,6 @@ import sys
 import unittest
 
 import pytest
-from fixtures import released
 from fixtures.built import MUSTER, ROOT
 from fixtures.muster import Muster
 from fixtures.patience import wait_for
@@ -19,7 +16,7 @@ from etcd.systemd_machines import SHARED, Site
 pytestmark = pytest.mark.step("etcd-keeper-systemd", "systemd")
 
 UNIT = "muster-agent@e1"
-UNIT_FILE = "packaging/systemd/muster-agent@.service"
+UNIT_TEXT = (ROOT / "packaging/systemd/muster-agent@.service").read_text()
 FILE = "/etc/muster/agent-e1.yaml"
 SETTINGS = f"""log: sqlite:{SHARED}/muster.db
 cluster: kv
@@ -31,14 +28,10 @@ etcd-founder: e1
 """
 
 
-def of_release_4(path: str) -> str:
-    return subprocess.check_output(["git", "show", f"{released.RELEASES[4]}:{path}"], cwd=ROOT, text=True)
-
-
 @unittest.skipIf(systemd_machines.lack(), systemd_machines.lack())
 class SystemdKeeperTests(unittest.TestCase):
     def setUp(self) -> None:
-        """Lets release 4 run a cluster of one etcd."""
+        """Lets an agent run a cluster of one etcd."""
         self.muster = self.enterContext(Muster())
         # The agent shares the manager's log as another user.
         for file in [self.muster.folder, *self.muster.folder.glob("muster.db*")]:
@@ -51,7 +44,7 @@ class SystemdKeeperTests(unittest.TestCase):
         # Only /usr/local and the units can change while the machine runs.
         (machine.folder / "usr/bin/muster").unlink()
         (machine.folder / "usr/bin/muster").symlink_to("../local/bin/muster")
-        self.unpack(os.environ.get("MUSTER_RELEASED") or released.program(4), of_release_4(UNIT_FILE))
+        self.unpack()
         machine.write(FILE, SETTINGS)
         machine.write(f"/etc/systemd/system/{UNIT}.service.d/user.conf", f"[Service]\nUser=etcd\nGroup=etcd\nReadWritePaths=/var/lib {SHARED}\n")
         # A real shutdown has these dependencies, too. The tests start the unit more often than systemd allows by default.
@@ -64,11 +57,11 @@ class SystemdKeeperTests(unittest.TestCase):
         self.muster.wait("kv", "node/e1=member")
         self.server, self.starts = self.servers(), self.count("nodeStarted")
 
-    def unpack(self, program: str | pathlib.Path, unit: str) -> None:
+    def unpack(self) -> None:
         target = self.machine.folder / "local/bin/muster"
         target.unlink(missing_ok=True)
-        shutil.copy(program, target)
-        (self.machine.folder / "units/muster-agent@.service").write_text(unit)
+        shutil.copy(MUSTER, target)
+        (self.machine.folder / "units/muster-agent@.service").write_text(UNIT_TEXT)
 
     def run_script(self, text: str, *words: str) -> str:
         self.machine.write("/var/script", text)
@@ -76,10 +69,10 @@ class SystemdKeeperTests(unittest.TestCase):
 
     def upgrade(self) -> str:
         """Does what dpkg does, and returns what the new package says."""
-        self.run_script(of_release_4("packaging/debian/muster.prerm"), "upgrade")
-        self.unpack(MUSTER, (ROOT / UNIT_FILE).read_text())
-        self.run_script(of_release_4("packaging/debian/muster.postrm"), "upgrade")
-        return self.run_script((ROOT / "packaging/debian/muster.postinst").read_text(), "configure", "0.28.1")
+        self.run_script((ROOT / "packaging/debian/muster.prerm").read_text(), "upgrade")
+        self.unpack()
+        self.run_script((ROOT / "packaging/debian/muster.postrm").read_text(), "upgrade")
+        return self.run_script((ROOT / "packaging/debian/muster.postinst").read_text(), "configure", "0.46.0")
 
     def servers(self) -> list[str]:
         return self.machine.run("pgrep --exact etcd", check=False).stdout.split()
@@ -137,8 +130,8 @@ class SystemdKeeperTests(unittest.TestCase):
         self.run_script((ROOT / "packaging/debian/muster.prerm").read_text(), "remove")
         self.assertEqual((self.machine.state(UNIT), self.servers()), ("inactive", server))
 
-    def test_a_package_does_not_restart_a_copy_of_the_earlier_unit(self) -> None:
-        self.machine.write("/etc/systemd/system/muster-agent@.service", of_release_4(UNIT_FILE))
+    def test_a_package_does_not_restart_an_own_unit_that_would_stop_the_server(self) -> None:
+        self.machine.write("/etc/systemd/system/muster-agent@.service", re.sub("(?m)^(KillMode|RestartKillSignal)=.*", "", UNIT_TEXT))
         keeper = self.main_process()
         self.assertIn(f"{UNIT}.service is not restarted", self.upgrade())
         self.assertEqual((self.main_process(), self.servers()), (keeper, self.server))

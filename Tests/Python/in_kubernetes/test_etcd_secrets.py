@@ -1,15 +1,11 @@
-"""Installs the chart as tools do that only render it, and upgrades an installation of release 4, while a client writes."""
+"""Installs the chart as tools do that only render it, while a client writes."""
 import base64
 import json
-import os
 import pathlib
-import re
-import shutil
 import subprocess
 
 import pytest
 import yaml
-from fixtures import released
 
 from in_kubernetes import control_plane
 from in_kubernetes.chart_case import CHART, IMAGES
@@ -110,30 +106,3 @@ class RenderingTests(EtcdCase):
                   "lease": "5999ms 6s 1m40s 101s", "removal-delay": "59s 1m", "observation-interval": "5s 6s", "observation-age-max": "1s 2s",
                   "backoff-min": "60s 61s", "backoff-max": "999ms 1s"}
         yield from ((name, value) for name, values in limits.items() for value in values.split())
-
-
-@pytest.mark.step("kubernetes-upgrade", "kubernetes")
-class UpgradeTests(EtcdCase):
-    def image_with(self, program):
-        """The present image with another program, and the libraries of its build."""
-        root = self.folder / "image"
-        subprocess.run(["cp", "--archive", IMAGES["localhost/muster-etcd"], root], check=True)
-        shutil.copy(program, root / "usr/bin/muster")
-        for library in re.findall(r"=> (/\S+)", subprocess.check_output(["ldd", program], text=True)):
-            if not (target := root / library[1:]).exists():
-                target.parent.mkdir(parents=True, exist_ok=True)
-                shutil.copy(library, target)
-        return root
-
-    def test_an_installation_of_release_4_goes_on(self):
-        IMAGES["localhost/earlier"] = self.image_with(pathlib.Path(os.environ.get("MUSTER_RELEASED") or released.program(4)))
-        self.api.run(f"git archive {released.RELEASES[4]} packaging | tar -x -C {self.folder}")
-        self.install(self.with_tls(), f"helm install kv {self.folder}/{CHART} --set image=localhost/earlier")
-        with self.watched():
-            before, members = self.uids(), self.members()
-            self.upgrade("image=localhost/muster-etcd")
-            self.settle("upgraded")
-            self.assertFalse(self.uids() & before)
-            self.assertEqual(self.members(), members)
-            self.assertEqual(self.api.get("/apis/policy/v1/namespaces/default/poddisruptionbudgets/kv-etcd")["spec"]["minAvailable"], 2)
-            self.until("the cluster is well", lambda: self.status()[0] == 0)

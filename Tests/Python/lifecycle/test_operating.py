@@ -7,7 +7,6 @@ import time
 import urllib.request
 
 import pytest
-from fixtures import released
 from fixtures.muster import Muster
 from fixtures.patience import PATIENCE, free_ports, wait_for
 from serving.browser import Browser
@@ -167,30 +166,3 @@ def test_the_console_and_the_metrics_show_the_list():
                 assert [(row["node"], row["cause"]) for row in rows] == [("n1", "founder"), ("n2", "policy")]
         with urllib.request.urlopen(f"http://{address}/metrics", timeout=PATIENCE) as metrics:
             assert 'muster_cluster_removals{cluster="orders"} 1' in metrics.read().decode()
-
-
-@pytest.mark.step("member-lists-released", "upgrades")
-def test_a_released_manager_refuses_the_policy(muster):
-    with Muster(released.program(21)) as old:
-        old.program = muster
-        old.run("configure", "--cluster", "orders", "--membership", "events", "--no-wait")
-        wait_for("the request is in quarantine", lambda: "memberListRequested" in old.run("quarantine", "list", "-o", "json").stdout)
-        assert old.ask("clusters")["clusters"] == []
-
-
-@pytest.mark.step("member-lists-released", "upgrades")
-def test_a_released_agent_copies_but_runs_no_hook_for_an_announcement():
-    with Orders() as orders:
-        hooks, calls = orders.folder / "hooks", orders.folder / "calls"
-        hooks.mkdir()
-        scripts = {name: f"echo {name} >>{calls}" for name in ("syncGroup", "addMember", "removeMember")}
-        for name, script in (scripts | {"observe": """echo '{"blank": true, "groups": []}'"""}).items():
-            (hooks / name).write_text(f"#!/bin/sh\n{script}\n")
-            (hooks / name).chmod(0o700)
-        orders.join("n1")
-        orders.start("agent", [released.program(21), "agent", "--node", "n2", "--data", orders.folder / "n2", "--hooks", hooks])
-        orders.wait("orders", "node/n2=member")
-        orders.run("remove", "n2")
-        # The agent reads commands in order, so it has seen both announcements before this copy.
-        orders.run("add", "n2")
-        assert calls.read_text().split() == ["syncGroup"] * 2

@@ -55,12 +55,12 @@ class RabbitMuster(Muster):
             print(self.decided(), self.said(), file=sys.stderr)
         super().__exit__(kind, *more)
 
-    def beside(self, broker, cluster="mq", cookie=None, data=None, program=None, more=(), hooks=True):
+    def beside(self, broker, cluster="mq", cookie=None, data=None, more=(), hooks=True):
         """Starts the agent of a broker, and returns the file with what it writes."""
         data = data or (broker.data if cluster == "mq" else broker.folder / cluster)
         self.environment.update(ERL_EPMD_PORT=str(broker.cluster.names_port), ERL_EPMD_ADDRESS="127.0.0.1")
         self.start(f"{cluster}-{broker.name}", [
-            program or self.program, "agent", "--cluster", cluster, "--data", data, "--rabbitmq", broker.name, "--rabbitmq-cookie",
+            self.program, "agent", "--cluster", cluster, "--data", data, "--rabbitmq", broker.name, "--rabbitmq-cookie",
             cookie or broker.cluster.cookie, *(["--hooks", self.hooks] if hooks else []), "--log-level", "info", *self.intervals, *more])
         self.agents[broker.name] = self.processes[-1]
         return self.folder / f"{cluster}-{broker.name}.txt"

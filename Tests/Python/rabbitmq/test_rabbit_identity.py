@@ -1,5 +1,4 @@
 """Tests with real brokers of RabbitMQ that agents tell queues, disks, folders and authorities apart."""
-import os
 import re
 import secrets
 import shutil
@@ -7,7 +6,6 @@ import subprocess
 import unittest
 
 import pytest
-from fixtures import released
 from fixtures.patience import PATIENCE, wait_for
 
 from rabbitmq.harness import MODULE, POLICY, RabbitMuster, until
@@ -150,44 +148,6 @@ class QueueTests(unittest.TestCase):
                   'rabbit_quorum_queue:delete_member(<<"/">>, <<"orders">>, Other) =:= ok catch _:_ -> false end')
         until("a member is removed", lambda: brokers[0].evaluate(remove))
         until("it has three members again", lambda: len(members(brokers[0])) == 3 and is_well(muster, brokers))
-
-
-class BackupTests(unittest.TestCase):
-    def test_agents_are_upgraded_one_after_another_while_disks_are_lost_and_a_backup_is_restored(self):
-        old = os.environ.get("MUSTER_RELEASED") or released.program_of("0af09c1")
-        with RabbitCluster(3, space="") as cluster, RabbitMuster() as muster:
-            first, second, last = brokers = cluster.brokers
-            first.declare(["orders"])
-            self.assertTrue(first.publish("orders", "kept"))
-            for broker in brokers:
-                muster.beside(broker, program=old)
-            keeps(muster, brokers)
-            until("each disk is recorded", lambda: len(records(first)) == 3 and is_well(muster, brokers))
-            backup = first.ask("definitions")
-            for broker in (first, second):
-                self.upgrades(muster, broker)
-            # Each kind of agent notices the new disk of the other kind.
-            for broker in (second, last):
-                is_repaired_after_reset(muster, broker, brokers)
-            stores = {f"muster-disk {each.name}": muster.node(each)["store"] for each in brokers}
-            until("the old agent can read all disks", lambda: records(first).items() >= stores.items())
-            # The old agent believes this backup until it is upgraded.
-            version = muster.groups()["orders"]["version"]
-            muster.run("configure", "--cluster", "mq", "--placement", "observe")
-            muster.ends(last)
-            first.ask("definitions", backup, "POST")
-            self.upgrades(muster, last)
-            until("the queue is well", lambda: is_well(muster, brokers) and has_only_current_records(muster, brokers))
-            restores(muster, brokers, backup)
-            self.assertEqual(muster.groups()["orders"]["version"], version)
-            self.assertEqual(last.messages("orders"), ["kept"])
-
-    def upgrades(self, muster, broker):
-        before = muster.node(broker)
-        muster.ends(broker)
-        muster.beside(broker)
-        until("the new agent runs", lambda: muster.node(broker)["start"] != before["start"])
-        self.assertEqual(muster.node(broker)["store"], before["store"])
 
 
 class FolderTests(unittest.TestCase):

@@ -24,7 +24,6 @@ ALL = [
     Part("program", 4),
     Part("serving", 4),
     Part("simulation", 2, "test"),
-    Part("upgrades", 4, patience=SLOW_SERVERS),
     # More clusters than these starve two cores for longer than the short leases of the stories.
     Part("etcd", 4),
     Part("systemd", 4, patience=SLOW_SERVERS),

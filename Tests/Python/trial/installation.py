@@ -57,10 +57,6 @@ class Installation:
         """Runs a command on the manager's machine."""
         return self.manager.execute(["env", f"MUSTER_LOG=sqlite:{DATA}/muster.db", "MUSTER_CLUSTER=trial", "muster", *shlex.split(line)], seconds)
 
-    def offers(self, command: str, option: str) -> bool:
-        """The program of an earlier release lacks some options."""
-        return option in self.muster(f"{command} --help").stdout
-
     def query(self, line: str) -> dict:
         return json.loads(self.muster(f"{line} -o json").stdout or "{}")
 

@@ -37,9 +37,8 @@ class Person:
         self.engine = installation.engine
 
     def run(self) -> None:
-        long_work = self.long_work if self.installation.offers("hold", "--until-finished") else self.restart
         while not self.is_over.wait(self.chance.uniform(3, 15)):
-            actions = [self.restart, self.restart, long_work, self.upgrade, self.remove_by_hand]
+            actions = [self.restart, self.restart, self.long_work, self.upgrade, self.remove_by_hand]
             if not self.judge.is_only_observing:
                 actions += [self.add, self.add, self.remove, self.follow_advice, self.follow_advice]
                 actions += [getattr(self, each) for each in self.engine.requests]
@@ -140,9 +139,7 @@ class Person:
             if not nodes:
                 return
             name = f"u{self.chance.randrange(10**6)}"
-            line = f"upgrade {' '.join(nodes)} --id {name} --run /etc/muster/upgrade-{self.name} --timeout 1m"
-            if self.installation.offers("upgrade", "--settle"):
-                line += " --settle 3s"
+            line = f"upgrade {' '.join(nodes)} --id {name} --run /etc/muster/upgrade-{self.name} --timeout 1m --settle 3s"
             with concurrent.futures.ThreadPoolExecutor() as pool:
                 run = pool.submit(self.muster, line, 240)
                 while not run.done():

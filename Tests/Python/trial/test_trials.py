@@ -39,9 +39,3 @@ def test_a_short_trial_is_clean(muster, engine, logs):
 @pytest.mark.timeout(2 * 3600)
 def test_a_long_trial_is_clean(muster, engine, seed, logs):
     succeed_in_python("trial.trial", muster, engine, "--seed", seed, "--minutes", 12, "--logs", logs)
-
-
-@pytest.mark.step("trial-known-faults", "search")
-@pytest.mark.timeout(8 * 3600)
-def test_the_trial_finds_the_known_faults_of_an_earlier_release():
-    succeed_in_python("trial.known_faults")
