@@ -13,7 +13,7 @@ private struct LaterPolicy: WireObject, Equatable {
 
     mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try policy.visit(&field)
-        try field("drainDelay", &drainDelay, since: 2, default: .zero, "A made-up member.")
+        try field("drainDelay", &drainDelay, default: .zero, "A made-up member.")
     }
 }
 
@@ -109,7 +109,7 @@ struct LaterReleaseTests {
     @Test func `a missing member of a policy has its default value`() throws {
         let text = String(decoding: Self.bytes(Policy()), as: UTF8.self)
         // Later members are not written while they have their initial value.
-        for member in Policy.members where member.release == 1 {
+        for member in Policy.members where member.isAlwaysWritten {
             let pattern = try Regex("\"\(member.name)\":(\"[^\"]*\"|[0-9]+|\\[\\]),?")
             let without = text.replacing(pattern, with: "").replacing(",}", with: "}")
             #expect(without.utf8.count < text.utf8.count)

@@ -145,7 +145,7 @@ extension SplitMemory.Note: WireObject {
         try field("disk", &disk, "The disk with the queues.")
         try field("losses", &losses, "What a start would delete, or may delete.")
         try field("unshared", &unsharedNames, "Some queues that only its side knows.")
-        try field("peers", &peers, since: 19, default: [], "The other brokers of its side.")
+        try field("peers", &peers, default: [], "The other brokers of its side.")
     }
 }
 

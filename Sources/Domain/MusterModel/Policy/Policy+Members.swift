@@ -3,8 +3,8 @@ package struct PolicyMember: Sendable {
     /// Its name in messages; options spell it with hyphens.
     package let name: StaticString
     package let place: Place
-    /// The release that introduced it; the first is 1.
-    package let release: Int
+    /// Whether a stored policy has it also with its initial value. The bytes of the journal depend on this.
+    package let isAlwaysWritten: Bool
     /// The description of the member: one sentence with a full stop.
     package let meaning: StaticString
 
@@ -22,11 +22,11 @@ package struct PolicyMember: Sendable {
     }
 
     fileprivate init(
-        _ name: StaticString, _ place: Place, since release: Int = 1, _ meaning: StaticString
+        _ name: StaticString, _ place: Place, isAlwaysWritten: Bool = true, _ meaning: StaticString
     ) {
         self.name = name
         self.place = place
-        self.release = release
+        self.isAlwaysWritten = isAlwaysWritten
         self.meaning = meaning
     }
 
@@ -150,36 +150,36 @@ extension Policy {
             "stallRetry", .length(\.stallRetry),
             "The time after which a stalled change is retried automatically."),
         .init(
-            "replicas", .count(\.replicas), since: 3,
+            "replicas", .count(\.replicas), isAlwaysWritten: false,
             "The number of replicas of each group, on some of the nodes. 0: one on every node."),
         .init(
-            "placement", .mode(\.placement), since: 3,
+            "placement", .mode(\.placement), isAlwaysWritten: false,
             "The automation mode for moving replicas of groups to other nodes."),
         .init(
-            "movesMax", .count(\.movesMax), since: 3,
+            "movesMax", .count(\.movesMax), isAlwaysWritten: false,
             "The maximum number of replicas that move to other nodes at the same time."),
         .init(
-            "movesPerNodeMax", .count(\.movesPerNodeMax), since: 5,
+            "movesPerNodeMax", .count(\.movesPerNodeMax), isAlwaysWritten: false,
             "The maximum number of replicas that move to one node at the same time. 0: half of movesMax, at least 4."
         ),
         .init(
-            "diskUseMax", .count(\.diskUseMax), since: 5,
+            "diskUseMax", .count(\.diskUseMax), isAlwaysWritten: false,
             "The percentage of a disk beyond which no move fills it, if its agent reports the space."
         ),
         .init(
-            "membership", .choice(.membership(\.membership)), since: 22,
+            "membership", .choice(.membership(\.membership)), isAlwaysWritten: false,
             "What decides the members: the reports of Raft groups, or the lifecycle events of the nodes."
         ),
         .init(
-            "liveness", .choice(.liveness(\.liveness)), since: 22,
+            "liveness", .choice(.liveness(\.liveness)), isAlwaysWritten: false,
             "With membership from events, what shows that a node is down: an event, or also missing heartbeats."
         ),
         .init(
-            "sync", .choice(.sync(\.sync)), since: 22,
+            "sync", .choice(.sync(\.sync)), isAlwaysWritten: false,
             "With membership from events, whether a node gets a copy of the data before it is a member."
         ),
         .init(
-            "releaseMin", .release(\.releaseMin), since: 22,
+            "releaseMin", .release(\.releaseMin), isAlwaysWritten: false,
             "The oldest release of the engine with which a node may join, if its agent reports one. 0: any."
         ),
     ]

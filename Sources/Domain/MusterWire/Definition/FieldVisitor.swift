@@ -16,15 +16,13 @@ package protocol FieldVisitor {
     ) throws(Failure)
 
     /// An optional field. It is not written if it is nil.
-    ///
-    /// - Parameter release: the release that introduced it; the first is 1.
     mutating func callAsFunction<Value: WireForm>(
-        _ name: StaticString, _ value: inout Value?, since release: Int, _ about: StaticString
+        _ name: StaticString, _ value: inout Value?, _ about: StaticString
     ) throws(Failure)
 
     /// A field with a default. It is not written if it has that value.
     mutating func callAsFunction<Value: WireForm & Equatable>(
-        _ name: StaticString, _ value: inout Value, since release: Int, default initial: Value,
+        _ name: StaticString, _ value: inout Value, default initial: Value,
         _ about: StaticString
     ) throws(Failure)
 
@@ -49,22 +47,6 @@ package protocol FieldVisitor {
 }
 
 extension FieldVisitor {
-    /// An optional field of the first release.
-    @inline(__always)
-    package mutating func callAsFunction<Value: WireForm>(
-        _ name: StaticString, _ value: inout Value?, _ about: StaticString
-    ) throws(Failure) {
-        try callAsFunction(name, &value, since: 1, about)
-    }
-
-    /// A field with a default, of the first release.
-    @inline(__always)
-    package mutating func callAsFunction<Value: WireForm & Equatable>(
-        _ name: StaticString, _ value: inout Value, default initial: Value, _ about: StaticString
-    ) throws(Failure) {
-        try callAsFunction(name, &value, since: 1, default: initial, about)
-    }
-
     /// A node, a group or a store, in the field with its usual name.
     @inline(__always)
     mutating func callAsFunction<ID: WireID>(_ id: inout ID) throws(Failure) {

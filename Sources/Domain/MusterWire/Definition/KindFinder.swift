@@ -7,9 +7,9 @@ struct KindFinder: FieldVisitor {
     mutating func kind(_ word: StaticString, _ about: StaticString) { self.word = word }
 
     func callAsFunction<Value>(_: StaticString, _: inout Value, _: StaticString) {}
-    func callAsFunction<Value>(_: StaticString, _: inout Value?, since _: Int, _: StaticString) {}
+    func callAsFunction<Value>(_: StaticString, _: inout Value?, _: StaticString) {}
     func callAsFunction<Value>(
-        _: StaticString, _: inout Value, since _: Int, default _: Value, _: StaticString
+        _: StaticString, _: inout Value, default _: Value, _: StaticString
     ) {}
     func callAsFunction<Value>(_: StaticString, keeping _: inout Value, _: StaticString) {}
     func constant(_: StaticString, _: StaticString, _: StaticString) {}

@@ -58,12 +58,11 @@ package struct SchemaBuilder: FieldVisitor {
     }
 
     private mutating func add(
-        _ name: StaticString, _ node: SchemaNode, isRequired: Bool, since release: Int = 1,
+        _ name: StaticString, _ node: SchemaNode, isRequired: Bool,
         _ about: StaticString
     ) {
-        let about = release == 1 ? "\(about)" : "\(about) Since release \(release)."
         for index in forms.indices {
-            forms[index].add(name, node.described(about), isRequired: isRequired)
+            forms[index].add(name, node.described("\(about)"), isRequired: isRequired)
         }
     }
 
@@ -74,16 +73,16 @@ package struct SchemaBuilder: FieldVisitor {
     }
 
     package mutating func callAsFunction<Value: WireForm>(
-        _ name: StaticString, _ value: inout Value?, since release: Int, _ about: StaticString
+        _ name: StaticString, _ value: inout Value?, _ about: StaticString
     ) {
-        add(name, shapes.describe(Value.self), isRequired: false, since: release, about)
+        add(name, shapes.describe(Value.self), isRequired: false, about)
     }
 
     package mutating func callAsFunction<Value: WireForm & Equatable>(
-        _ name: StaticString, _ value: inout Value, since release: Int, default initial: Value,
+        _ name: StaticString, _ value: inout Value, default initial: Value,
         _ about: StaticString
     ) {
-        add(name, shapes.describe(Value.self), isRequired: false, since: release, about)
+        add(name, shapes.describe(Value.self), isRequired: false, about)
     }
 
     package mutating func callAsFunction<Value: WireForm>(

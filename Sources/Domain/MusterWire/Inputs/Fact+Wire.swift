@@ -88,7 +88,7 @@ extension Fact: WireUnion {
             try field.kind("muster.groupDeleted.v1", &identity, "A group and its data are deleted.")
             try field(&group)
             try field(
-                "incarnation", &incarnation, since: 5,
+                "incarnation", &incarnation,
                 "The incarnation that is deleted; absent: the current one.")
             field.set(&self, to: .groupDeleted(identity, group: group, incarnation: incarnation))
         case .syncStarted(var identity, var group, var source):
@@ -100,14 +100,14 @@ extension Fact: WireUnion {
             try field.kind("muster.synced.v1", &identity, "The node has the data of a group.")
             try field(&group)
             try field("index", &index, "The last entry.")
-            try field("command", &command, since: 22, "The command that has ordered the copy.")
+            try field("command", &command, "The command that has ordered the copy.")
             field.set(&self, to: .synced(identity, group: group, index: index, command: command))
         case .syncFailed(var identity, var group, var reason, var retryable, var command):
             try field.kind("muster.syncFailed.v1", &identity, "The copy of a group has failed.")
             try field(&group)
             try field("reason", &reason, "The reason in the agent's words.")
             try field("retryable", &retryable, "Whether another attempt may succeed.")
-            try field("command", &command, since: 22, "The command that has ordered the copy.")
+            try field("command", &command, "The command that has ordered the copy.")
             field.set(
                 &self,
                 to: .syncFailed(
@@ -165,7 +165,7 @@ extension CommandFailure: WireObject {
         try field("retryable", &retryable, "Whether the same command may succeed later.")
         try field("leaderHint", &leaderHint, "For notLeader: the leader that the agent knows.")
         try field(
-            "harms", &harms, since: 8, default: [],
+            "harms", &harms, default: [],
             "If the engine's own check has refused: what the command would have done.")
     }
 }

@@ -10,28 +10,28 @@ extension GroupsReport: WireObject {
         )
         try field("groups", &groups, "The groups of the node. Many need several reports.")
         try field(
-            "problems", &problems, since: 3,
+            "problems", &problems,
             "All current problems of the node, on the topic events; absent: unchanged.")
         try field(
-            "space", &space, since: 5,
+            "space", &space,
             "The space of the node's disk, on the topic events; absent: unchanged.")
         try field(
-            "sizes", &sizes, since: 5, default: [],
+            "sizes", &sizes, default: [],
             "The sizes of groups that the node leads, on the topic events.")
         try field(
-            "mark", &mark, since: 5,
+            "mark", &mark,
             "On the topic heartbeats: the number by which reports of the next 60 seconds repeat these groups."
         )
         try field(
-            "repeated", &repeated, since: 5, default: [],
+            "repeated", &repeated, default: [],
             "On the topic heartbeats: earlier reports of this start that hold again, by rising marks."
         )
-        try field("inventory", &inventory, since: 5, "On the topic events; absent: unchanged.")
+        try field("inventory", &inventory, "On the topic events; absent: unchanged.")
         try field(
-            "permits", &permits, since: 20, default: [],
+            "permits", &permits, default: [],
             "On the topic events: permits from the topic members, which the journal may have lost."
         )
-        try field("settings", &settings, since: 22, "On the topic events; absent: unchanged.")
+        try field("settings", &settings, "On the topic events; absent: unchanged.")
     }
 }
 
@@ -87,15 +87,15 @@ extension GroupReport: WireKeyed {
         try field("applied", &applied, "The last applied entry; absent if unknown.")
         try field("view", &view, "The leader's view; absent from other members.")
         try field(
-            "replicas", &replicas, since: 4,
+            "replicas", &replicas,
             "The number of replicas that a setting of the engine asks for; absent if there is none."
         )
         try field(
-            "incarnation", &incarnation, since: 5,
+            "incarnation", &incarnation,
             "Tells the group from earlier and later ones with its name: the same text on all members, as long as the group exists; absent if unknown."
         )
         try field(
-            "atMost", &isAtMost, since: 5, default: false,
+            "atMost", &isAtMost, default: false,
             "Whether `replicas` is an upper limit, so that the group has fewer in a smaller cluster."
         )
     }
@@ -123,7 +123,7 @@ extension LeaderView: WireObject {
         try field("firstIndex", &firstIndex, "The first entry in its log; absent if unknown.")
         try field("members", &members, "The members of the committed configuration.")
         try field(
-            "missing", &missing.values, since: 5, default: [],
+            "missing", &missing.values, default: [],
             "What the engine cannot tell. Those values are derived, or else zero.")
     }
 }
@@ -138,7 +138,7 @@ extension MemberView: WireKeyed {
         try field("match", &match, "The last entry known to be on its disk; absent if unknown.")
         try field("contactAge", &contactAge, "The time since it was last heard; 0 for the leader.")
         try field(
-            "current", &isCurrent, since: 5,
+            "current", &isCurrent,
             "Whether the leader calls it caught up, in an engine without indexes.")
     }
 }

@@ -12,13 +12,13 @@ extension Heartbeat: WireObject {
         try field("boot", &boot, "The process.")
         try field("copies", &copies, default: [], "The copies to the node in progress.")
         try field(
-            "serverStart", &serverStart, since: 5,
+            "serverStart", &serverStart,
             "A number that differs after each start of the node's server; absent if unknown.")
         try field(
-            "answersQuestions", &answersQuestions, since: 6, default: false,
+            "answersQuestions", &answersQuestions, default: false,
             "Whether the sender answers the question in its record of the topic members. A permit then waits for the answer."
         )
-        try field("answer", &answer, since: 6, "The answer to that question.")
+        try field("answer", &answer, "The answer to that question.")
     }
 
     private mutating func visitShortForm<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {

@@ -33,16 +33,16 @@ extension ProtectedGroups: WireObject {
         try field(
             "outlivesRemoval", &outlivesRemoval, default: false,
             "Whether a node still serves its copies after its removal.")
-        try field("kind", &kind, since: 6, default: "", "What the engine calls such a group.")
+        try field("kind", &kind, default: "", "What the engine calls such a group.")
         try field(
-            "storage", &storage, since: 6,
+            "storage", &storage,
             "Where the copies are kept. If it is absent, a restart counts as the loss of a copy.")
         try field(
-            "belongsToEngine", &belongsToEngine, since: 6, default: false,
+            "belongsToEngine", &belongsToEngine, default: false,
             "Whether the engine itself needs the group, as it needs the one with its metadata.")
-        try field("wanted", &wanted, since: 7, "How many copies the engine's settings ask for.")
+        try field("wanted", &wanted, "How many copies the engine's settings ask for.")
         try field(
-            "proved", &isProved, since: 7, default: false,
+            "proved", &isProved, default: false,
             "Whether each of `copies` has reached a position that the group had.")
     }
 }

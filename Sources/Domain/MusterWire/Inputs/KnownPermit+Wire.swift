@@ -11,7 +11,7 @@ extension KnownPermit: WireObject {
         try field("ending", &ending, "What ends it before it expires.")
         try field("since", &since, "When it was granted.")
         try field("until", &until, "When it expires.")
-        try field("name", &name, since: 22, "What its owner calls the work.")
-        try field("sudoUser", &sudoUser, since: 22, "Who has become the owner with sudo.")
+        try field("name", &name, "What its owner calls the work.")
+        try field("sudoUser", &sudoUser, "Who has become the owner with sudo.")
     }
 }

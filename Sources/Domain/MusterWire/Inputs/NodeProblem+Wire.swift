@@ -12,38 +12,38 @@ extension NodeProblem: WireObject {
         try field("advice", &advice, default: "", "What to do; absent if the text says it.")
         try field("since", &since, "When it began; absent in messages of agents.")
         try field(
-            "preventsStart", &preventsStart, since: 5, default: false,
+            "preventsStart", &preventsStart, default: false,
             "Whether the agent could not start the node's server because of it.")
         try field(
-            "followsRemoval", &followsRemoval, since: 5, default: false,
+            "followsRemoval", &followsRemoval, default: false,
             "Whether nothing is wrong yet: the text says what the removal of the node would cause.")
         try field(
-            "addressChange", &addressChange, since: 9,
+            "addressChange", &addressChange,
             "With addressWrong: what has changed, if the command updateAddress would correct it.")
         try field(
-            "unreached", &unreached, since: 13, default: [],
+            "unreached", &unreached, default: [],
             "The running members that the node's server cannot reach.")
         try field(
-            "awaited", &awaited, since: 16, default: [],
+            "awaited", &awaited, default: [],
             "The other nodes whose return would end it.")
         try field(
-            "blocksWrites", &blocksWrites, since: 16, default: false,
+            "blocksWrites", &blocksWrites, default: false,
             "With alarm: whether the engine accepts no writes because of it.")
         try field(
-            "keepsVoting", &keepsVoting, since: 20, default: false,
+            "keepsVoting", &keepsVoting, default: false,
             "With serverSilent: whether the agent still reports the server's members, which go on voting."
         )
         var kindName = statedKind?.name
         try field(
-            "kind", &kindName, since: 22,
+            "kind", &kindName,
             "What exactly it is. With the subjects, it identifies the problem; absent: the text does."
         )
         if kindName != statedKind?.name { statedKind = kindName.map { ProblemKind($0) } }
         try field(
-            "subjects", &subjects, since: 22, default: [],
+            "subjects", &subjects, default: [],
             "The names of what it concerns, the main one first.")
         try field(
-            "measurements", &measurements, since: 22, default: [],
+            "measurements", &measurements, default: [],
             "Its numbers, at the time of the report.")
     }
 }

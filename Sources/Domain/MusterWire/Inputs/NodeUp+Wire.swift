@@ -32,10 +32,10 @@ extension NodeUp: WireObject {
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try visitStart(&field)
         try field(
-            "problems", &problems, since: 5, default: [],
+            "problems", &problems, default: [],
             "The problems that prevent the start of the node's server.")
         try field(
-            "settings", &settings, since: 22, default: [],
+            "settings", &settings, default: [],
             "The settings in which servers have to agree.")
     }
 
@@ -81,7 +81,7 @@ extension ListedGroups: WireObject {
             "capabilities", keeping: &capabilities, "The capabilities of the engine of all groups.")
         try field("groups", &groups, "The groups.")
         try field(
-            "gone", &gone, since: 5, default: [], "Groups that leave the list of this version.")
+            "gone", &gone, default: [], "Groups that leave the list of this version.")
     }
 }
 
@@ -127,17 +127,17 @@ extension Capabilities: WireObject {
             "What orders configurations within a term: the index of the configuration entry, or the applied index of the linearizable read that showed it."
         )
         try field(
-            "removesLeader", &removesLeader, since: 3, default: false,
+            "removesLeader", &removesLeader, default: false,
             "Whether the leader can be removed while it leads, which moves the leadership (KRaft).")
         try field(
-            "sharesServer", &sharesServer, since: 3, default: false,
+            "sharesServer", &sharesServer, default: false,
             "Whether one server of a node serves all its groups, and starts their members (RabbitMQ)."
         )
         try field(
-            "votesOnStart", &votesOnStart, since: 5, default: false,
+            "votesOnStart", &votesOnStart, default: false,
             "Whether a new server makes itself a voter as soon as it runs (NATS).")
         try field(
-            "reconciles", &reconciles, since: 6, default: false,
+            "reconciles", &reconciles, default: false,
             "Whether the engine adds and removes members by itself, so that Muster must not.")
     }
 }

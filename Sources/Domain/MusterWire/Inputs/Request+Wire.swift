@@ -19,12 +19,12 @@ extension Request {
             "membershipVersion", &onlyAt, "The required version of the membership; absent: any.")
         try field("overrides", &overrides.distinct, default: .zero, "The policies to override.")
         try action.visitCase(&field)
-        try field("sender", &sender, since: 5, "The process that writes the request to the log.")
+        try field("sender", &sender, "The process that writes the request to the log.")
         try field(
-            "riskedGroups", &riskedGroups, since: 6, default: [],
+            "riskedGroups", &riskedGroups, default: [],
             "The protected groups, or kinds of them, that may lose their majority.")
         try field(
-            "permit", &permit, since: 6,
+            "permit", &permit,
             "The id of the one claim that a request to finish, extend, release or resume is about.")
     }
 }
@@ -45,8 +45,8 @@ extension Request.Sender: WireObject {
             "authenticated", &isAuthenticated, default: false,
             "Whether it has checked that the principal asks.")
         try field(
-            "session", &session, since: 6, "Its session, which tells two shells of one user apart.")
-        try field("sudoUser", &sudoUser, since: 22, "Who has become its user with sudo.")
+            "session", &session, "Its session, which tells two shells of one user apart.")
+        try field("sudoUser", &sudoUser, "Who has become its user with sudo.")
     }
 }
 

@@ -20,14 +20,14 @@ extension JSONObject: FieldVisitor {
 
     @inline(never)
     package mutating func callAsFunction<Value: WireForm>(
-        _ name: StaticString, _ value: inout Value?, since release: Int, _ about: StaticString
+        _ name: StaticString, _ value: inout Value?, _ about: StaticString
     ) throws(JSONReadError) {
         value = try optional(name).map(Value.init(reading:))
     }
 
     @inline(never)
     package mutating func callAsFunction<Value: WireForm & Equatable>(
-        _ name: StaticString, _ value: inout Value, since release: Int, default initial: Value,
+        _ name: StaticString, _ value: inout Value, default initial: Value,
         _ about: StaticString
     ) throws(JSONReadError) {
         value = try optional(name).map(Value.init(reading:)) ?? initial

@@ -13,7 +13,7 @@ extension JSONWriter: FieldVisitor {
 
     @inline(never)
     package mutating func callAsFunction<Value: WireForm>(
-        _ name: StaticString, _ value: inout Value?, since release: Int, _ about: StaticString
+        _ name: StaticString, _ value: inout Value?, _ about: StaticString
     ) {
         if value == nil { return }
         self.name(name)
@@ -22,7 +22,7 @@ extension JSONWriter: FieldVisitor {
 
     @inline(never)
     package mutating func callAsFunction<Value: WireForm & Equatable>(
-        _ name: StaticString, _ value: inout Value, since release: Int, default initial: Value,
+        _ name: StaticString, _ value: inout Value, default initial: Value,
         _ about: StaticString
     ) {
         if value != initial { self(name, &value, about) }

@@ -90,7 +90,7 @@ extension GroupEvent: EventPart {
                 "The engine's settings ask for another number of replicas.")
             try field("replicas", &replicas, "The number; absent if they ask for none.")
             try field(
-                "atMost", &isAtMost, since: 5, default: false, "Whether it is an upper limit.")
+                "atMost", &isAtMost, default: false, "Whether it is an upper limit.")
             field.set(&self, to: .replicasAsked(group, replicas, isAtMost: isAtMost))
         case .sizeObserved(var group, var bytes):
             try field.kind("sizeObserved", &group, "The replica of its leader has another size.")

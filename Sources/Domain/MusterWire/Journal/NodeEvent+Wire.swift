@@ -74,7 +74,7 @@ extension NodeEvent: EventPart {
             try field.kind("stopAllowed", &node, "It may stop, and is held until its permit ends.")
             try field("serverStart", &start, "The start of its server; absent if unknown.")
             try field(
-                "grant", &grant, since: 6, "The permit; absent if the hold before it is the permit."
+                "grant", &grant, "The permit; absent if the hold before it is the permit."
             )
             field.set(&self, to: .stopAllowed(node, serverStart: start, grant: grant))
         case .wentAway(var node):
@@ -162,13 +162,13 @@ extension NodeEvent: EventPart {
             try field.kind("nodeDown", &node, "The node was silent for three leases.")
             try field("lastHeard", &lastHeard, "When it was last heard.")
             try field(
-                "excused", &isExcused, since: 12, default: false,
+                "excused", &isExcused, default: false,
                 "Whether the silence adds nothing to the flap score, because no node was heard.")
             field.set(&self, to: .down(node, lastHeard: lastHeard, isExcused: isExcused))
         case .returned(var node, var isExcused):
             try field.kind("nodeReturned", &node, "A suspected or down node was heard again.")
             try field(
-                "excused", &isExcused, since: 12, default: false,
+                "excused", &isExcused, default: false,
                 "Whether the silence adds nothing to the flap score, because no node was heard.")
             field.set(&self, to: .returned(node, isExcused: isExcused))
         case .seenUp(var node, var by):
@@ -205,7 +205,7 @@ extension NodeEvent: EventPart {
             try field.kind("nodeDrained", &node, "Its replicas move to other nodes.")
             try field("principal", &principal, "Who asked for it.")
             try field(
-                "request", &request, since: 5, "The request that waits until it has no replica.")
+                "request", &request, "The request that waits until it has no replica.")
             field.set(&self, to: .drained(node, by: principal, request: request))
         case .held(var node, var claim):
             try field.kind("nodeHeld", &node, "Automation ignores the node for a while.")
@@ -214,7 +214,7 @@ extension NodeEvent: EventPart {
         case .released(var node, var why, var permit):
             try field.kind("nodeReleased", &node, "The hold or a permit has ended.")
             try field("why", &why, "What has ended it.")
-            try field("permit", &permit, since: 6, "The permit; absent for the ordinary hold.")
+            try field("permit", &permit, "The permit; absent for the ordinary hold.")
             field.set(&self, to: .released(node, why: why, permit: permit))
         case .forgotten(var node):
             try field.kind("nodeForgotten", &node, "It is not shown any more. Tombstones stay.")

@@ -21,21 +21,21 @@ extension Command: WireObject {
         try field("notAfter", &notAfter, "The deadline to start, in the time of the log.")
         try field("attempt", &attempt, "The number of the attempt, from 1.")
         try field(
-            "wipes", &wipes, since: 3, default: false,
+            "wipes", &wipes, default: false,
             "Whether data that is cleared is deleted at once. Otherwise it is kept aside.")
         try field(
-            "incarnation", &incarnation, since: 5,
+            "incarnation", &incarnation,
             "The incarnation of the group. The command must not affect another one; absent if unknown."
         )
         try field(
-            "risks", &risks, since: 6, default: .zero,
+            "risks", &risks, default: .zero,
             "The objections of the engine's own check that the request has accepted.")
         try field(
-            "version", &version, since: 22,
+            "version", &version,
             "Present if the command announces a change of a list of members: the new version of that list. Nobody has to carry it out or answer it."
         )
         try field(
-            "address", &address, since: 22, default: "",
+            "address", &address, default: "",
             "With membership from events: the address of the added node, or of the source of a copy."
         )
     }

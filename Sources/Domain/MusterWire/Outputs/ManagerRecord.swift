@@ -78,10 +78,10 @@ extension ManagerRecord: WireObject {
         try field("interval", &interval, "How often it publishes this record.")
         try field("partitions", &partitions, "Its journal partitions, in order.")
         try field(
-            "warning", &warning, since: 8, default: "",
+            "warning", &warning, default: "",
             "What only this manager knows to be wrong with the log.")
         try field(
-            "problem", &problem, since: 9, default: "",
+            "problem", &problem, default: "",
             "What is wrong with its work for Kubernetes.")
     }
 }

@@ -160,44 +160,44 @@ extension MemberRecord: WireObject {
         try field("removalDue", &removalDue, "The deadline of its removal; absent if none.")
         try field("refusal", &refusal, "Why it must not take part; absent if it may.")
         try field(
-            "problems", &problems, since: 3, default: [],
+            "problems", &problems, default: [],
             "What its agent reports as wrong, the most important first.")
         try field(
-            "listener", &listener, since: 5,
+            "listener", &listener,
             "Present if its agent may repeat reports and name the groups that are gone. With another value, reports from before must not be repeated."
         )
         try field(
-            "inventory", &inventory, since: 5, "The ids of its members, and its protected groups.")
+            "inventory", &inventory, "The ids of its members, and its protected groups.")
         try field(
-            "fresh", &isFresh, since: 5, default: false,
+            "fresh", &isFresh, default: false,
             "Whether its disk is blank, and the cluster has had no data up to this decision.")
         try field(
-            "question", &question, since: 6,
+            "question", &question,
             "Present while the node has a permit, or somebody waits for one. Its agent answers in its heartbeats."
         )
         try field(
-            "givenUp", &givenUp, since: 7, default: .zero,
+            "givenUp", &givenUp, default: .zero,
             "The loss of last copies on this node that a person has accepted.")
         try field(
-            "removedByOthers", &isRemovedByOthers, since: 9, default: false,
+            "removedByOthers", &isRemovedByOthers, default: false,
             "Whether others have taken it out of its groups, and no command has stopped it since.")
         try field(
-            "stopping", &isStopping, since: 10, default: false,
+            "stopping", &isStopping, default: false,
             "Whether its current start has announced that it stops.")
-        try field("permits", &permits, since: 20, default: [], "The permits to stop it.")
+        try field("permits", &permits, default: [], "The permits to stop it.")
         try field(
-            "version", &version, since: 22,
+            "version", &version,
             "With membership from events: the version of the list of members.")
         try field(
-            "memberSince", &memberSince, since: 22,
+            "memberSince", &memberSince,
             "The version of that list that has added the node; absent if it is no member. It orders the members."
         )
         try field(
-            "synced", &isSynced, since: 22,
+            "synced", &isSynced,
             "Whether the node is a member with the data. In a Raft cluster, it also has to be up and keep up with all its groups; absent while a new manager cannot tell. This can change without a new seq, and the later record counts then."
         )
         try field(
-            "settings", &settings, since: 22, default: [],
+            "settings", &settings, default: [],
             "The settings in which servers have to agree.")
     }
 }
@@ -211,14 +211,14 @@ extension MemberRecord.GroupEntry: WireObject {
         try field("leader", &leader, "Whether it is the last observed leader.")
         try field("sync", &sync, "The progress of the copy of its data; absent if unknown.")
         try field(
-            "store", &store, since: 5,
+            "store", &store,
             "The disk of the member, if the node has another one by now.")
         try field(
-            "unlisted", &isUnlisted, since: 5, default: false,
+            "unlisted", &isUnlisted, default: false,
             "Whether it is a member, but has not listed the group, or not since a deletion.")
-        try field("term", &term, since: 5, "The term in which it leads; absent if it does not.")
+        try field("term", &term, "The term in which it leads; absent if it does not.")
         try field(
-            "incarnation", &incarnation, since: 5,
+            "incarnation", &incarnation,
             "The incarnation of the group that it leads; absent if it does not, or if none is known."
         )
     }

@@ -15,7 +15,7 @@ extension AttemptSeries: WireObject {
         try field("since", &since, "The first beginning.")
         try field("last", &last, "The last beginning or end.")
         try field(
-            "tried", &tried, since: 5, default: [],
+            "tried", &tried, default: [],
             "The nodes that could not take the replica, the latest last.")
     }
 }

@@ -27,10 +27,10 @@ extension Change: WireKeyed, WireMapValue {
             "The new member, for a replacement. It can be the same node with a new disk.")
         try oldSteps.visit(&field)
         try field(
-            "wipes", &wipes, since: 3, default: false,
+            "wipes", &wipes, default: false,
             "Whether a request allows to delete the data on the disk.")
         try field(
-            "riskedGroups", &riskedGroups, since: 6, default: [],
+            "riskedGroups", &riskedGroups, default: [],
             "The protected groups, or kinds of them, that may lose their majority.")
     }
 }
@@ -83,7 +83,7 @@ extension Step: WireObject, WireMapValue {
         try field("misses", &misses, "How often the leader's log began after the end of the copy.")
         try field("removed", &removed, "Whether the old member has left, for a replacement.")
         try field(
-            "blockedSince", &blockedSince, since: 5, "Since when it is blocked; only in snapshots.")
+            "blockedSince", &blockedSince, "Since when it is blocked; only in snapshots.")
     }
 
     package mutating func visit<V: FieldVisitor>(

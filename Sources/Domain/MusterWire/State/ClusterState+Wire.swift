@@ -22,7 +22,7 @@ extension ClusterState: WireObject {
         try field(
             "pause", &pauses[nil], "The pause of automation without an id; absent if there is none."
         )
-        try field("pauses", &pauses.identified, since: 22, default: [], "The other pauses.")
+        try field("pauses", &pauses.identified, default: [], "The other pauses.")
         try field("blind", &blind, "Set while the manager may be blind.")
         try field("proposals", &proposals, default: [], "The open proposals, oldest first.")
         try field(
@@ -33,23 +33,23 @@ extension ClusterState: WireObject {
             "The last forgotten nodes that did not return, oldest first.")
         try field("engineSince", &engineSince, "When a person confirmed the restored identity.")
         try field(
-            "announced", &announced, since: 2, default: .zero,
+            "announced", &announced, default: .zero,
             "Groups of nodes that have not announced themselves yet, in node order.")
         try field("heard", &heard, "The append time of the newest heartbeat that a decision used.")
         try field("gapHandled", &gapHandled, "The end of the newest gap that was handled.")
         try field("trail", &trail, default: .zero, "The newest decisions about the whole cluster.")
-        try field("seats", &seats, since: 5, default: .zero, "The wanted seats, by group and node.")
+        try field("seats", &seats, default: .zero, "The wanted seats, by group and node.")
         try field(
-            "breaks", &breaks, since: 5, default: [],
+            "breaks", &breaks, default: [],
             "The last breaks in the histories of groups, oldest first.")
         try field(
-            "drains", &drains, since: 5, default: [],
+            "drains", &drains, default: [],
             "The requests that wait until a node has no replica.")
-        try field("restoredAt", &restoredAt, since: 5, "When the journal was last restored.")
+        try field("restoredAt", &restoredAt, "When the journal was last restored.")
         try field(
-            "waiting", &waiting, since: 6, default: [], "The requests that wait for evidence.")
+            "waiting", &waiting, default: [], "The requests that wait for evidence.")
         var list = memberList
-        try field("memberList", &list, since: 22, "Present if the members follow from events.")
+        try field("memberList", &list, "Present if the members follow from events.")
         guard var list else { return }
         field.set(&list.index, to: ListIndex(nodes))
         memberList = list

@@ -11,7 +11,7 @@ extension Evidence: WireObject {
         try field("gap", &gap, "The newest gap of more than a lease; absent if there is none.")
         try field("behind", &behind, "The last heartbeat, if the clock went back by over a lease.")
         try field(
-            "unheeded", &unheeded, since: 9, default: [],
+            "unheeded", &unheeded, default: [],
             "Confirmed views that the state did not reflect.")
     }
 }
@@ -72,11 +72,11 @@ extension NodeEvidence: WireKeyed, WireMapValue {
             "rival", &rival,
             "The newest record of another process with the node's name: an older start, the same start again, or another disk; absent if there is none."
         )
-        try field("serverStart", &serverStart, since: 5, "The last stated start of its server.")
+        try field("serverStart", &serverStart, "The last stated start of its server.")
         try field(
-            "answersQuestions", &answersQuestions, since: 6, default: false,
+            "answersQuestions", &answersQuestions, default: false,
             "Whether it answers questions about a stop.")
-        try field("answer", &answer, since: 6, "Its last answer, with the age at the time heard.")
+        try field("answer", &answer, "Its last answer, with the age at the time heard.")
     }
 }
 
@@ -141,7 +141,7 @@ extension MemberEvidence: WireObject, WireMapValue {
         try field("caughtUpSince", &caughtUpSince, "Since when all views show it as caught up.")
         try field("progressed", &progressed, "When it last came closer to the leader.")
         try field("own", &own, "The last report of its own agent; absent if there is none.")
-        try field("allegiance", &allegiance, since: 9, "The leadership in that report.")
+        try field("allegiance", &allegiance, "The leadership in that report.")
     }
 }
 

@@ -17,7 +17,7 @@ extension NodeState: WireKeyed, WireMapValue {
             "roleIsSet", &roleIsSet,
             "Whether a request has set the role. Then the node's own settings do not change it.")
         try field("hold", &ordinaryHolds[nil], "Its hold without an id; absent if there is none.")
-        try field("holds", &ordinaryHolds.identified, since: 22, default: [], "Its other holds.")
+        try field("holds", &ordinaryHolds.identified, default: [], "Its other holds.")
         try field("flaps", &flaps, default: .zero, "Its flap score; absent if it is 0.")
         try field("conflict", &conflict, "Its identity conflict; absent if there is none.")
         try field("conflictStart", &conflictStart, "Its start when the conflict was last seen.")
@@ -36,54 +36,54 @@ extension NodeState: WireKeyed, WireMapValue {
         try field("refused", &refused, "Why its last join was refused; absent if it was not.")
         try field("trail", &trail, default: .zero, "The newest decisions about it.")
         try field(
-            "problems", &problems, since: 3, default: [],
+            "problems", &problems, default: [],
             "What its agent reports as wrong, the most important first.")
         try field(
-            "admitted", &isAdmitted, since: 3, default: false,
+            "admitted", &isAdmitted, default: false,
             "Whether it belongs to a cluster that places replicas, even if it has none.")
         try field(
-            "drained", &drained, since: 3,
+            "drained", &drained,
             "Since when its replicas move to other nodes by request; absent if they do not.")
         try field(
-            "strays", &strays, since: 5, default: [],
+            "strays", &strays, default: [],
             "The views of its servers that do not count, in group order.")
-        try field("repetition", &repetition, since: 5, "The beginnings of its last change.")
-        try field("failedCopies", &failedCopies, since: 5, "Its failures to take replicas.")
-        try field("failedLeads", &failedLeads, since: 5, "Its failures to keep leaderships.")
-        try field("space", &space, since: 5, "The space of its disk; absent if unknown.")
+        try field("repetition", &repetition, "The beginnings of its last change.")
+        try field("failedCopies", &failedCopies, "Its failures to take replicas.")
+        try field("failedLeads", &failedLeads, "Its failures to keep leaderships.")
+        try field("space", &space, "The space of its disk; absent if unknown.")
         try field(
-            "inventory", &inventory, since: 5, "The ids of its members, and its protected groups.")
+            "inventory", &inventory, "The ids of its members, and its protected groups.")
         try visitPermits(&field)
-        try field("spaceJump", &spaceJump, since: 13, "The last sudden change of its space.")
-        try field("vacatedSpace", &vacatedSpace, since: 13, "The space of replicas that have left.")
-        try field("onsets", &onsets, since: 14, "When its present conditions began.")
+        try field("spaceJump", &spaceJump, "The last sudden change of its space.")
+        try field("vacatedSpace", &vacatedSpace, "The space of replicas that have left.")
+        try field("onsets", &onsets, "When its present conditions began.")
         try field(
-            "arrivedBytes", &arrivedBytes, since: 16, default: 0,
+            "arrivedBytes", &arrivedBytes, default: 0,
             "The bytes of the moves to it that have ended since its last report of space.")
         try field(
-            "endedHolds", &endedHolds.all, since: 21, default: [],
+            "endedHolds", &endedHolds.all, default: [],
             "Its holds, permits and drains that have ended lately, oldest first.")
         try field(
-            "listing", &listing, since: 22, default: .zero, "Its part in the list of members.")
+            "listing", &listing, default: .zero, "Its part in the list of members.")
         try field(
-            "settings", &settings, since: 22, default: [],
+            "settings", &settings, default: [],
             "The settings in which servers have to agree.")
     }
 
     private mutating func visitPermits<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
-        try field("plannedStop", &plannedStop, since: 5, "The stop that its last hold allows.")
-        try field("permits", &permits, since: 6, "Its permits to stop; absent if it has none.")
-        try field("lastPermitEnd", &lastPermitEnd, since: 6, "The end of its last permit.")
-        try field("lastCopies", &lastCopies, since: 7, "Last copies that are missing or given up.")
+        try field("plannedStop", &plannedStop, "The stop that its last hold allows.")
+        try field("permits", &permits, "Its permits to stop; absent if it has none.")
+        try field("lastPermitEnd", &lastPermitEnd, "The end of its last permit.")
+        try field("lastCopies", &lastCopies, "Last copies that are missing or given up.")
         try field(
-            "addressCorrection", &addressCorrection, since: 9,
+            "addressCorrection", &addressCorrection,
             "The newest command to correct its address.")
         try field(
-            "overruledIn", &overruledIn, since: 9, default: [],
+            "overruledIn", &overruledIn, default: [],
             "The groups in which a majority has contradicted its reports.")
-        try field("overruledUntil", &overruledUntil, since: 9, "The end of its last overruling.")
+        try field("overruledUntil", &overruledUntil, "The end of its last overruling.")
         try field(
-            "wasInDeletedGroup", &wasInDeletedGroup, since: 9, default: false,
+            "wasInDeletedGroup", &wasInDeletedGroup, default: false,
             "Whether it was a member of a group that is deleted, and was not removed since.")
     }
 
@@ -156,7 +156,7 @@ extension LogMatch: WireKeyed {
         try field("index", &index, "The index of the entry.")
         try field("term", &term, "The term of the leader that reported it.")
         try field(
-            "ownWord", &ownWord, since: 9, "The last applied entry by the member's own report.")
+            "ownWord", &ownWord, "The last applied entry by the member's own report.")
     }
 }
 
@@ -186,28 +186,28 @@ extension GroupState: WireObject, WireMapValue {
         )
         try field("desired", &desired, "The wanted number of voters.")
         try field("trail", &trail, default: .zero, "The newest decisions about it.")
-        try field("move", &move, since: 3, "The move of a replica in progress; absent if none.")
-        try field("setback", &setback, since: 3, "Its last move, if that failed.")
+        try field("move", &move, "The move of a replica in progress; absent if none.")
+        try field("setback", &setback, "Its last move, if that failed.")
         try field(
-            "replicas", &ownReplicas, since: 4,
+            "replicas", &ownReplicas,
             "The number of replicas that its engine's settings ask for; absent if they do not.")
-        try field("incarnation", &incarnation, since: 5, "Its incarnation; absent if unknown.")
+        try field("incarnation", &incarnation, "Its incarnation; absent if unknown.")
         try field(
-            "atMost", &isAtMost, since: 5, default: false, "Whether `replicas` is an upper limit.")
+            "atMost", &isAtMost, default: false, "Whether `replicas` is an upper limit.")
         try field(
-            "repetition", &repetition, since: 5, "The beginnings of its moves since one succeeded.")
-        try field("disputedSince", &disputedSince, since: 5, "The beginning of its last dispute.")
+            "repetition", &repetition, "The beginnings of its moves since one succeeded.")
+        try field("disputedSince", &disputedSince, "The beginning of its last dispute.")
         try field(
-            "givenLeadership", &givenLeadership, since: 5,
+            "givenLeadership", &givenLeadership,
             "The leadership that its last move has given.")
-        try field("bytes", &bytes, since: 5, default: 0, "The size of its leader's replica.")
+        try field("bytes", &bytes, default: 0, "The size of its leader's replica.")
         try field(
-            "voterCountSince", &voterCountSince, since: 14, "Since when it has that many voters.")
+            "voterCountSince", &voterCountSince, "Since when it has that many voters.")
         try field(
-            "tooFewVotersSince", &tooFewVotersSince, since: 14, "Since when it has too few voters.")
+            "tooFewVotersSince", &tooFewVotersSince, "Since when it has too few voters.")
         try field(
-            "newestMemberSince", &newestMemberSince, since: 14, "When a member was last added.")
-        try field("elections", &elections, since: 16, "Its latest unplanned elections.")
+            "newestMemberSince", &newestMemberSince, "When a member was last added.")
+        try field("elections", &elections, "Its latest unplanned elections.")
     }
 }
 

@@ -20,7 +20,7 @@ extension Permit: WireObject {
             "The boot of the machine at the grant; absent if unknown.")
         try field("finish", &finish, "Present once its owner has said that the work is finished.")
         try field(
-            "renewal", &isRenewal, since: 22, default: false,
+            "renewal", &isRenewal, default: false,
             "Whether it renews a permit with its name.")
     }
 }

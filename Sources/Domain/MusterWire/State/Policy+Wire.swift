@@ -53,16 +53,15 @@ extension PolicyPatch: WireObject {
 }
 
 extension FieldVisitor {
-    /// A member of a policy. Members of the first release are always written. Later ones are not
-    /// written if they have their initial value, so that older programs can read the policy.
+    /// A member of a policy.
     fileprivate mutating func setting<Value: WireForm & Equatable>(
         _ member: PolicyMember, _ policy: inout Policy, _ path: PolicyMember.Path<Value>
     ) throws(Failure) {
-        if member.release == 1 {
+        if member.isAlwaysWritten {
             try callAsFunction(member.name, keeping: &policy[keyPath: path], member.meaning)
         } else {
             try callAsFunction(
-                member.name, &policy[keyPath: path], since: member.release,
+                member.name, &policy[keyPath: path],
                 default: Policy()[keyPath: path], member.meaning)
         }
     }
@@ -71,6 +70,6 @@ extension FieldVisitor {
     fileprivate mutating func setting<Value: WireForm>(
         _ member: PolicyMember, _ value: inout Value?
     ) throws(Failure) {
-        try callAsFunction(member.name, &value, since: member.release, member.meaning)
+        try callAsFunction(member.name, &value, member.meaning)
     }
 }

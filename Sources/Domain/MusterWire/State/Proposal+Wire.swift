@@ -35,10 +35,10 @@ extension Claim: WireObject {
         try field("until", &until, "Its end.")
         try field("principal", &principal, "Who asked for it.")
         try field("reason", &reason, "The reason in their words.")
-        try field("sudoUser", &sudoUser, since: 22, "Who has become the principal with sudo.")
-        try field("name", &name, since: 22, "What its owner calls the work.")
+        try field("sudoUser", &sudoUser, "Who has become the principal with sudo.")
+        try field("name", &name, "What its owner calls the work.")
         try field(
-            "claim", &id, since: 22, "The id of a hold or a pause; one of them can be without.")
+            "claim", &id, "The id of a hold or a pause; one of them can be without.")
     }
 }
 

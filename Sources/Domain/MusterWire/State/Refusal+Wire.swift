@@ -11,10 +11,10 @@ extension Refusal: WireObject {
         try field("nodes", &nodes, default: [], "The nodes of the sentence, in its order.")
         try field("numbers", &numbers, default: [], "Its numbers, in order. Durations are in ms.")
         try field("text", &text, default: "", "Free text, for instance the name of a command.")
-        try field("said", &said, since: 5, "What an agent said about the failed command of a move.")
-        try field("besides", &besides, since: 6, "What else the refused stop would do, in words.")
+        try field("said", &said, "What an agent said about the failed command of a move.")
+        try field("besides", &besides, "What else the refused stop would do, in words.")
         try field(
-            "settings", &settings, since: 22,
+            "settings", &settings,
             "The settings of a newcomer that do not fit, each with the demand that it misses.")
     }
 }
@@ -49,7 +49,7 @@ extension Proof: WireObject {
         try field("refusal", &refusal, "Why the change is not allowed; absent if it is.")
         try field("overridden", &overridden, default: [], "The policies that were overridden.")
         try field(
-            "missing", &missing.values, since: 5, default: [],
+            "missing", &missing.values, default: [],
             "What the engine could not tell. It makes the proof weaker.")
     }
 }

@@ -56,7 +56,7 @@ extension Snapshot: WireObject {
         var (rest, lists) = state.withoutLongLists
         try field("state", &rest, "The state.")
         try field(
-            "lists", &lists, since: 5, default: [],
+            "lists", &lists, default: [],
             "Long lists of groups with the same capabilities. Their nodes have none in the state.")
         field.set(&state, to: rest.completed(by: lists))
         field.set(&state.id, to: id)

@@ -10,7 +10,7 @@ package enum PolicyMembers {
     /// The same without later members that have their initial value, as in the journal.
     package static func written(in policy: Policy) -> [(name: String, value: String)] {
         zip(Policy.members, zip(all(of: policy), all(of: Policy()))).compactMap { member, values in
-            member.release == 1 || values.0.value != values.1.value ? values.0 : nil
+            member.isAlwaysWritten || values.0.value != values.1.value ? values.0 : nil
         }
     }
 
