@@ -8,7 +8,8 @@ struct AskingTests {
 
     /// Repeats the request until it is accepted. A manager that has just started refuses requests
     /// until it has enough observations.
-    private func ask(_ wish: Wish, of orders: Cluster) async throws -> (Request, Answer) {
+    private func ask(_ wish: MembershipChange, of orders: Cluster) async throws -> (Request, Answer)
+    {
         while true {
             let request = Request(wish, because: "test", as: "ann")
             var answer: Answer

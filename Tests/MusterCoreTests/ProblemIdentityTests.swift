@@ -25,25 +25,14 @@ struct ProblemIdentityTests {
         #expect(reworded.begun(at: late, after: recorded).map(\.since) == [early])
     }
 
-    @Test func `an agent recognizes its problem in the record of a released manager`() {
+    @Test func `an agent recognizes its problem in a record without a kind`() {
         let recorded = NodeProblem(untyped: .alarm, "3 blocks are damaged")
         #expect([damage(of: "orders", blocks: 4, "4 blocks are damaged")].areSame(as: [recorded]))
     }
 
-    @Test(arguments: [
-        (
-            "the broker does not run, and its log ends with an orderly stop",
-            ProblemKind.brokerAbsent
-        ),
-        (
-            "a partition of the network has cut the broker off from RabbitMQ's cluster",
-            .metadataSplit
-        ),
-        ("the declaration of a stream was interrupted, and this release", .halfDeclaredStream),
-        ("the broker has lost its data of the stream coordinator, and", .coordinatorDataLost),
-    ])
-    func `only a sentence without a kind is classified`(_ text: String, _ kind: ProblemKind) {
-        #expect(NodeProblem(untyped: .other, text).isOf(kind))
+    @Test func `only the kind classifies a problem, and its sentence does not`() {
+        let (text, kind) = ("the broker does not run", ProblemKind.brokerAbsent)
+        #expect(!NodeProblem(untyped: .other, text).isOf(kind))
         #expect(!NodeProblem(.other, kind: "unrelated", text).isOf(kind))
         #expect(NodeProblem(.other, kind: kind.refined("exactly"), "other words").isOf(kind))
     }

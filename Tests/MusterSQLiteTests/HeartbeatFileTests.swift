@@ -197,22 +197,6 @@ struct HeartbeatFileTests {
         }
     }
 
-    @Test func `only a manager of an earlier release gets the heartbeats in the main file`()
-        async throws
-    {
-        try await withPlace { place in
-            let log = try await place.open()
-            var shares = log.assignments(group: "g", member: "new").makeAsyncIterator()
-            _ = await shares.next()
-            try await beat("a", in: log)
-            _ = try sqlite3(place.main, "INSERT INTO leases VALUES ('h', 'earlier', 'first', 1)")
-            try await beat("b", in: log)
-            withExtendedLifetime(shares) {}
-            await log.close()
-            #expect(try place.heartbeatsInMainFile() == "b\n")
-        }
-    }
-
     @Test(arguments: [false, true])
     func `a file of somebody else with that name stays as it is`(hadOwnFile: Bool) async throws {
         try await withPlace { place in

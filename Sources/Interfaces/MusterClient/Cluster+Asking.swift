@@ -11,7 +11,7 @@ extension Cluster {
     /// let answer = try await orders.ask(.remove("n3"), because: "its rack is emptied", as: "ops")
     /// ```
     public func ask(
-        _ wish: Wish, because reason: String, as principal: String,
+        _ wish: MembershipChange, because reason: String, as principal: String,
         waitingUpTo limit: Duration = .seconds(30)
     ) async throws -> Answer {
         try await ask(Request(wish, because: reason, as: principal), waitingUpTo: limit)

@@ -161,7 +161,9 @@ public final class LocalNode: Sendable {
         throw ClientError.unavailable("\(node.name) has not left its cluster: \(reason)")
     }
 
-    private func ask(_ wish: Wish, _ reason: String, _ limit: Duration) async throws -> Answer {
+    private func ask(_ wish: MembershipChange, _ reason: String, _ limit: Duration) async throws
+        -> Answer
+    {
         if let cluster {
             return try await cluster.ask(wish, because: reason, as: node.name, waitingUpTo: limit)
         }

@@ -4,7 +4,7 @@ internal import MusterWire
 /// A request for a change, with its author and conditions.
 public struct Request: Hashable, Sendable {
     /// The change.
-    public var wish: Wish
+    public var wish: MembershipChange
     /// The reason, for readers of the journal.
     public var reason: String
     /// The author.
@@ -16,12 +16,14 @@ public struct Request: Hashable, Sendable {
     /// The request is refused at any other version of the membership; nil: it is valid for all.
     public var onlyAtVersion: UInt64?
     /// The policies to override.
-    public var overrides: [Wish.Override] = []
+    public var overrides: [MembershipChange.Override] = []
 
     /// A request for any version, without overrides.
     ///
     /// - Parameter id: nil: a random one.
-    public init(_ wish: Wish, because reason: String, as principal: String, id: String? = nil) {
+    public init(
+        _ wish: MembershipChange, because reason: String, as principal: String, id: String? = nil
+    ) {
         self.wish = wish
         self.reason = reason
         self.principal = principal
@@ -40,7 +42,7 @@ public struct Request: Hashable, Sendable {
 }
 
 extension MusterModel.Request {
-    /// A request with a random id, for an action that is no `Wish`.
+    /// A request with a random id, for an action that is no `MembershipChange`.
     init(_ action: Action, because reason: String, as principal: String) throws(ClientError) {
         self.init(
             id: try ClientError.name(Cluster.random(), "request"),

@@ -195,7 +195,7 @@ extension KafkaQuery {
             let compacted = Condition(
                 name: "cleanup.policy", isMet: { $0.contains("compact") }, wanted: "compact",
                 cost: "the newest record of a key can be deleted, or old records are never deleted")
-            // Earlier releases have started with this, so it does not block a manager.
+            // Existing logs may have this setting and must still open, so it does not block a manager.
             let lasting = Condition(
                 name: "cleanup.policy",
                 isMet: { !($0.contains("compact") && $0.contains("delete")) },

@@ -15,10 +15,10 @@ import MusterModel
 /// - No writer uses a loan of an earlier boot, because a power cut may have damaged its file. A file
 ///   that shows damage is deleted, so damage stops no program.
 /// - A heartbeat in the main file ends the loan. So all programs follow one that cannot use the other
-///   file, such as an earlier release.
+///   file.
 ///
 /// For example, the first loan has the offsets below 10¹². After a reboot, the first writer lends those up
-/// to 2 × 10¹² to a new file. An agent of an earlier release then appends at 2 × 10¹² in the main file, and
+/// to 2 × 10¹² to a new file. An agent that may not write to it then appends at 2 × 10¹² in the main file, and
 /// everybody continues there.
 ///
 /// Thread: the connection's.
@@ -122,9 +122,6 @@ final class HeartbeatRoute {
         let ranges = try partitions().map(main.range)
         guard !ranges.isEmpty else { return .undecided }
         guard ranges.allSatisfy(\.isEmpty) else { return .mainFile }
-        if main.database.mayWrite, try LeaseRows.hasEarlierRelease(in: main.database) {
-            return .mainFile
-        }
         guard let loan = try loan(), loan.token != outdatedToken,
             ranges.allSatisfy({ $0.upperBound.value == loan.end })
         else { return .undecided }

@@ -30,15 +30,6 @@ final class LeaseRows {
         boot = database.file.options.boot ?? ""
     }
 
-    /// Whether a member of this boot looks for heartbeats only in the main file.
-    static func hasEarlierRelease(in database: Database) throws(LogError) -> Bool {
-        let found = try database.prepare(
-            "SELECT 1 FROM leases WHERE boot IN (?1, '') AND member NOT IN heartbeat_readers")
-        found.bind(1, copying: database.file.options.boot ?? "")
-        defer { found.reset() }
-        return try found.step()
-    }
-
     /// Writes the member's row if it is due or missing. It can be missing because an earlier
     /// process with the same name deletes the row when it leaves, which may happen after this
     /// member has joined.
@@ -86,6 +77,8 @@ final class LeaseRows {
         }
     }
 
+    /// Only logs of 0.45.0 and 0.46.0 have this table. If a program of these versions still runs during an
+    /// upgrade and misses a member there, it moves the heartbeats into the main file for good.
     private func listAsHeartbeatReader() throws(LogError) {
         guard try table.database.hasTable("heartbeat_readers") else { return }
         let row = try table.database.prepare("INSERT OR IGNORE INTO heartbeat_readers VALUES (?1)")

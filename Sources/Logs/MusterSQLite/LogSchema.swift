@@ -19,8 +19,7 @@
 //   of the clock that runs since `boot`. `boot` is empty if the member cannot read the boot id.
 //   The only member of a group lets its row expire.
 // - `heartbeat_loan`: at most one row, which says that the heartbeats are in a file of their own;
-//   see `HeartbeatRoute`. `heartbeat_readers` has the members of `leases` that know of that file.
-//   A log of an earlier version lacks both tables.
+//   see `HeartbeatRoute`. A log of an earlier version lacks the table.
 // - `draft`: only in a file that a restore has made; see `SQLiteDraft`.
 //
 // The table `records` has row ids and a separate index for the offsets. Without row ids, the
@@ -97,7 +96,6 @@ enum LogSchema {
               boot_id TEXT NOT NULL,
               end_offset INTEGER NOT NULL
             ) STRICT;
-            CREATE TABLE heartbeat_readers (member TEXT PRIMARY KEY) STRICT, WITHOUT ROWID;
             PRAGMA application_id = \(application);
             PRAGMA user_version = \(format);
             """)

@@ -80,8 +80,7 @@ package struct NodeLiveness: RuleComponent {
     /// node at all is being heard, or such an outage has just ended. The log is then the likely
     /// cause, and a few outages of the log would otherwise mark all nodes as flapping.
     ///
-    /// A node whose score is zero is not excused, because one silence does not make it flap. Its
-    /// event then carries no excuse, so older releases can still read the decision.
+    /// A node whose score is zero is not excused, because one silence does not make it flap.
     private func isSilenceExcused(_ nodeState: NodeState) -> Bool {
         guard cluster.freeze != nil, nodeState.flaps.points(at: now) > 0, !nodeState.stopAnnounced
         else { return false }

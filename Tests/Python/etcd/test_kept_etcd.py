@@ -219,11 +219,11 @@ class KeptTests(unittest.TestCase):
         self.assertEqual(self.events("commandIssued"), [])
         self.log.muster("verify", "--strict")
 
-    def api_without_list(self):
-        """The port of an API server that forbids the list of pods, as for a Role of an earlier release. Everything else fails."""
+    def api_without_pods(self):
+        """The port of an API server that knows no pods. Everything else fails."""
         class Handler(http.server.BaseHTTPRequestHandler):
             def do_GET(self):
-                self.send_error(403 if "labelSelector" in self.path else 500)
+                self.send_error(404 if "labelSelector" in self.path else 500)
 
             def log_message(self, *_):
                 pass
@@ -243,7 +243,7 @@ class KeptTests(unittest.TestCase):
             (self.log.folder / name).write_text(text)
         self.log.start("serve", MUSTER, "serve", "--listen=127.0.0.1:0", f"--gate=127.0.0.1:{port}", "--gate-cluster=kv", "--gate-secret=secret",
                        "--gate-account=.", "--listen-certificate=gate.pem", "--listen-key=gate.key",
-                       KUBERNETES_SERVICE_HOST="127.0.0.1", KUBERNETES_SERVICE_PORT=str(self.api_without_list()))
+                       KUBERNETES_SERVICE_HOST="127.0.0.1", KUBERNETES_SERVICE_PORT=str(self.api_without_pods()))
         wait_for("the gate listens", lambda: "serving" in self.log.said("serve"))
 
         def refusal(name, state="running", **more):

@@ -34,7 +34,7 @@ struct MetadataSplit: Sendable {
     /// False if a later comparison has failed. The sides and their queues may have changed since.
     var isCurrent = true
 
-    /// How each problem of a broker that has to restart begins. Agents before 0.46 know it by these words.
+    /// How each problem of a broker that has to restart begins.
     private static let opening = "a partition of the network has cut the broker"
 
     /// The result of `split`; nil if all running brokers share one copy.

@@ -42,7 +42,6 @@ struct UnseenBroker {
         }
     }
 
-    /// Agents before 0.46 know the problem by these words.
     private static let absence = "the broker does not run"
 
     private var alsoTLS: String {

@@ -1,8 +1,8 @@
 // What rules may ask about a problem. They get the same answers whatever its sentence says.
 
 extension NodeProblem {
-    /// Nil for a sentence on which no rule depends.
-    package var kind: ProblemKind? { statedKind ?? untyped?.kind }
+    /// Nil for a problem that has only a sentence.
+    package var kind: ProblemKind? { statedKind }
 
     var untyped: UntypedProblem? { statedKind == nil ? UntypedProblem(text: text) : nil }
 
@@ -35,7 +35,7 @@ extension NodeProblem {
             unreached == other.unreached, awaited == other.awaited,
             blocksWrites == other.blocksWrites, keepsVoting == other.keepsVoting
         else { return false }
-        // A manager before 0.46 records a problem without its kind, and the agent still has to recognize it.
+        // Hooks and older journals have problems without a kind.
         if statedKind == nil || other.statedKind == nil { return hasSameText(as: other) }
         return statedKind == other.statedKind && subjects == other.subjects
     }

@@ -60,14 +60,9 @@ actor StopJudge {
     private func unheldDeletion(in state: ClusterState?) async throws -> String? {
         guard let state else { return nil }
         let now = cluster.now()
-        do {
-            return try await api.pods(of: cluster.id)
-                .first { PodPermits.lacksPermit($0, in: state, at: now) }
-                .map { "the pod \($0.name) is being deleted without a permit, and still runs" }
-        } catch is KubernetesAPI.Forbidden {
-            // A Role for an earlier release allows no list. `muster status` asks for it.
-            return nil
-        }
+        return try await api.pods(of: cluster.id)
+            .first { PodPermits.lacksPermit($0, in: state, at: now) }
+            .map { "the pod \($0.name) is being deleted without a permit, and still runs" }
     }
 
     private func refusal(

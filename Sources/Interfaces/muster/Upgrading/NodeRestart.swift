@@ -86,11 +86,6 @@ final class NodeRestart {
     // MARK: The permit
 
     private func getPermit() async throws -> RequestID {
-        let known = try await journal.state().nodes[node]
-        if known?.ordinaryHold?.reason == journal.reason, known?.permits == nil {
-            // An earlier version of this command has held the node.
-            try await journal.ask(.release(node: node))
-        }
         let request = journal.requestForPermit(of: node, lasting: limits.permit)
         tether?.note(request.id, of: node)
         let run = RequestRun(call: journal.call, request: request, limit: request.validFor)

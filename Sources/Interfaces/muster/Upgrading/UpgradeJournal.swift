@@ -25,9 +25,8 @@ struct UpgradeJournal {
         (state.nodes[node]?.permits?.all ?? []).filter { isOfUpgrade($0.claim) }
     }
 
-    /// Earlier versions of the command give their claims no name.
     func isOfUpgrade(_ claim: Claim) -> Bool {
-        claim.name?.text.hasPrefix(namePrefix) ?? (claim.reason == reason)
+        claim.name?.text.hasPrefix(namePrefix) ?? false
     }
 
     /// The request for this run's permit.
@@ -67,10 +66,9 @@ struct UpgradeJournal {
         _ = try await RequestRun(call: call, request: request, limit: nil).outcome()
     }
 
-    /// Whether the run with this permit is known to have ended. Earlier versions of the command do not
-    /// say that, and their permits end by themselves.
+    /// Whether the run with this permit is known to have ended.
     func hasEnded(_ permit: Permit, _ state: ClusterState) -> Bool {
-        permit.ending == .back || outcome(of: Self.endRequest(permit.id), state) != nil
+        outcome(of: Self.endRequest(permit.id), state) != nil
     }
 
     private static func endRequest(_ permit: RequestID) -> RequestID {

@@ -1,10 +1,7 @@
 internal import MusterModel
 
 /// A change of the membership that can be requested.
-public typealias MembershipChange = Wish
-
-/// The same type as `MembershipChange`.
-public enum Wish: Hashable, Sendable {
+public enum MembershipChange: Hashable, Sendable {
     /// Bring a node into all groups.
     case add(String, as: NodeRole)
     case remove(String)
@@ -42,7 +39,7 @@ public enum Wish: Hashable, Sendable {
     }
 }
 
-extension Wish {
+extension MembershipChange {
     func core() throws(ClientError) -> MusterModel.Request.Action {
         switch self {
         case .add(let node, let role):
@@ -82,7 +79,7 @@ extension Wish {
     }
 }
 
-extension Wish.Override {
+extension MembershipChange.Override {
     var core: MusterModel.Request.Override {
         switch self {
         case .belowFloor: .belowFloor
