@@ -3,8 +3,10 @@ import PackageDescription
 
 // MARK: Sources, by folder. docs/internals/architecture.md describes each module.
 
-/// Values, their formats and the interface of a log, without the membership rules.
-let messages = ["MusterRuntime", "MusterModel", "MusterWire", "MusterLog"]
+/// Values, JSON and the interface of a log. They know no kind of cluster.
+let base = ["MusterRuntime", "MusterValues", "MusterFormat", "MusterLog"]
+/// The same with the messages of Raft clusters, without their rules.
+let messages = base + ["MusterModel", "MusterWire"]
 /// The same with the rules and the fold of the journal.
 let rules =
     messages + ["MusterState", "MusterVerdicts", "MusterAllocator", "MusterCore", "MusterJournal"]
@@ -13,11 +15,37 @@ let results = rules + ["MusterFindings", "MusterCommandLine", "MusterViews"]
 /// What a process needs to run a manager or an agent on a log.
 let services = ["MusterLogChoice", "MusterManager", "MusterAgent"]
 
-let domain = [
-    module("Domain/MusterModel"),
-    module("Domain/MusterWire", ["MusterRuntime", "MusterModel", "CSimdJSON"]),
+/// Other modules get the code of these, so that the compiler can specialize their generic functions there.
+let genericModules = ["MusterValues", "MusterFormat", "MusterChain", "MusterManagerCore"]
+
+let core = [
+    module("Core/MusterValues"),
+    module("Core/MusterFormat", ["MusterRuntime", "MusterValues", "CSimdJSON"]),
+    module("Core/MusterList", ["MusterValues"]),
+    module("Core/MusterListMessages", ["MusterValues", "MusterFormat", "MusterList"]),
+    module("Core/MusterChain", base, ["MusterDeliberateBugs", "CZstd"]),
+    module("Core/MusterManagerCore", base, ["MusterChain", "MusterDeliberateBugs"]),
     module(
-        "Domain/MusterJournal", messages, ["MusterState", "MusterCore", "CZstd"]),
+        "Core/MusterListMachine", base,
+        ["MusterList", "MusterListMessages", "MusterChain", "MusterManagerCore"]),
+    module("Core/MusterDisk", base),
+    module(
+        "Core/MusterMember", base,
+        ["MusterList", "MusterListMessages", "MusterLogChoice", "MusterDisk"]),
+]
+
+let domain = [
+    module("Raft/MusterModel", ["MusterValues", "MusterDeliberateBugs"]),
+    module(
+        "Raft/MusterWire",
+        ["MusterRuntime", "MusterModel", "MusterFormat", "MusterList", "MusterListMessages"]),
+    module(
+        "Raft/MusterRaftMachine", messages,
+        ["MusterState", "MusterCore", "MusterChain", "MusterManagerCore"]),
+    module(
+        "Clusters/MusterJournal", messages,
+        ["MusterState", "MusterCore", "MusterChain", "MusterManagerCore"],
+        ["MusterRaftMachine", "MusterList", "MusterListMessages", "MusterListMachine"]),
 ]
 
 /// What every component of the rules looks at, and answers with.
@@ -25,60 +53,70 @@ let situation = ["MusterModel", "MusterState", "MusterVerdicts"]
 
 /// The components of the rules, from the bottom up. None can call one that stands after it.
 let components = [
-    module("Rules/MusterState", ["MusterModel"]),
-    module("Rules/MusterVerdicts", ["MusterModel", "MusterState"]),
-    module("Rules/MusterSafety", situation),
-    module("Rules/MusterReports", situation, ["MusterSafety"]),
-    module("Rules/MusterLiveness", situation, ["MusterSafety"]),
-    module("Rules/MusterAdmission", situation, ["MusterSafety"]),
-    module("Rules/MusterPlanner", situation, ["MusterSafety"]),
-    module("Rules/MusterIntents", situation, ["MusterSafety", "MusterPlanner"]),
+    module("Raft/Rules/MusterState", ["MusterModel"]),
+    module("Raft/Rules/MusterVerdicts", ["MusterModel", "MusterState"]),
+    module("Raft/Rules/MusterSafety", situation),
+    module("Raft/Rules/MusterReports", situation, ["MusterSafety"]),
+    module("Raft/Rules/MusterLiveness", situation, ["MusterSafety"]),
+    module("Raft/Rules/MusterAdmission", situation, ["MusterSafety"]),
+    module("Raft/Rules/MusterPlanner", situation, ["MusterSafety"]),
+    module("Raft/Rules/MusterIntents", situation, ["MusterSafety", "MusterPlanner"]),
     module(
-        "Rules/MusterAllocator", situation, ["MusterSafety", "MusterAdmission", "MusterIntents"]),
+        "Raft/Rules/MusterAllocator", situation,
+        ["MusterSafety", "MusterAdmission", "MusterIntents"]),
     module(
-        "Rules/MusterChanges", situation,
+        "Raft/Rules/MusterChanges", situation,
         ["MusterSafety", "MusterLiveness", "MusterAdmission", "MusterIntents", "MusterAllocator"]),
     module(
-        "Rules/MusterPermits", situation,
+        "Raft/Rules/MusterPermits", situation,
         ["MusterSafety", "MusterLiveness", "MusterAdmission", "MusterIntents"]),
     module(
-        "Rules/MusterMemberList", situation, ["MusterLiveness", "MusterAdmission", "MusterPermits"]),
-    module(
-        "Rules/MusterCore", situation,
+        "Raft/Rules/MusterCore", situation,
         ["MusterSafety", "MusterReports", "MusterLiveness", "MusterAdmission", "MusterPlanner"],
-        ["MusterIntents", "MusterAllocator", "MusterChanges", "MusterPermits", "MusterMemberList"]),
-    module("Rules/MusterFindings", situation, ["MusterSafety", "MusterAllocator", "MusterCore"]),
+        ["MusterIntents", "MusterAllocator", "MusterChanges", "MusterPermits"]),
+    module(
+        "Raft/Rules/MusterFindings", situation, ["MusterSafety", "MusterAllocator", "MusterCore"]),
 ]
 
 let logs = [
-    module("Logs/MusterLog", ["MusterRuntime", "MusterModel", "MusterWire", "CLibcrypto"]),
-    module("Logs/MusterSQLite", messages, ["CSQLite"]),
-    module("Logs/MusterKafka", messages, ["CLibrdkafka", "CLibcurl"]),
-    module("Logs/MusterRemote", messages, ["MusterCurl", "CLibcurl"]),
-    module("Logs/MusterLogChoice", messages, ["MusterSQLite", "MusterKafka", "MusterRemote"]),
+    module(
+        "Logs/MusterLog",
+        ["MusterRuntime", "MusterValues", "MusterFormat", "MusterDeliberateBugs", "CLibcrypto"]),
+    module("Logs/MusterSQLite", base, ["CSQLite"]),
+    module("Logs/MusterKafka", base, ["CLibrdkafka", "CLibcurl"]),
+    module("Logs/MusterRemote", base, ["MusterCurl", "CLibcurl"]),
+    module("Logs/MusterLogChoice", base, ["MusterSQLite", "MusterKafka", "MusterRemote"]),
 ]
 
 let manager = [
-    module("Manager/MusterManager", rules, ["MusterLogChoice"]),
-    module("Manager/MusterBacktest", rules, ["MusterManager"]),
-    module("Manager/MusterBackup", rules, ["MusterSQLite"]),
+    module(
+        "Clusters/MusterManager", rules,
+        [
+            "MusterLogChoice", "MusterManagerCore", "MusterList", "MusterListMessages",
+            "MusterListMachine",
+        ]),
+    module("Clusters/MusterBacktest", rules, ["MusterManager"]),
+    module("Clusters/MusterBackup", rules, ["MusterSQLite"]),
 ]
 
 let agents = [
-    module("Agents/MusterAgent", messages, ["MusterLogChoice", "MusterCurl", "CLibcurl"]),
-    module("Agents/MusterEtcd", messages, ["MusterAgent", "CLibcrypto"]),
     module(
-        "Agents/MusterKraft", messages, ["MusterAgent", "MusterKafka", "MusterCurl", "CLibcurl"]),
+        "Raft/Agents/MusterAgent", messages,
+        ["MusterLogChoice", "MusterDisk", "MusterCurl", "CLibcurl"]),
+    module("Raft/Agents/MusterEtcd", messages, ["MusterAgent", "CLibcrypto"]),
     module(
-        "Agents/MusterRabbit", messages, ["MusterAgent", "CErlangSources"],
+        "Raft/Agents/MusterKraft", messages,
+        ["MusterAgent", "MusterKafka", "MusterCurl", "CLibcurl"]),
+    module(
+        "Raft/Agents/MusterRabbit", messages, ["MusterAgent", "CErlangSources"],
         exclude: ["Erlang/broker", "Erlang/caller.erl", "CErlangSources"]),
-    .target(name: "CErlangSources", path: "Sources/Agents/MusterRabbit/CErlangSources"),
+    .target(name: "CErlangSources", path: "Sources/Raft/Agents/MusterRabbit/CErlangSources"),
 ]
 
 let interfaces = [
     module(
         "Interfaces/MusterClient", results,
-        ["MusterLogChoice", "MusterAgent", "MusterReading", "MusterRequests"]),
+        ["MusterMember", "MusterLogChoice", "MusterAgent", "MusterReading", "MusterRequests"]),
     module("Interfaces/MusterCommandLine", ["MusterRuntime", "CYAML"]),
     module("Interfaces/MusterViews", rules, ["MusterFindings", "MusterCommandLine"]),
     module("Interfaces/MusterReading", results, services),
@@ -104,7 +142,8 @@ let interfaces = [
 ]
 
 let simulation = [
-    module("Simulation/MusterTesting", rules),
+    module("Simulation/MusterTesting", rules, ["MusterManager"]),
+    module("Simulation/MusterListSimulation", rules, ["MusterManager", "MusterTesting"]),
     module("Simulation/MusterFleet", rules, ["MusterAgent"]),
     module("Simulation/MusterDemoCommand", results, services, ["MusterReading", "MusterFleet"]),
     program(
@@ -112,6 +151,7 @@ let simulation = [
         ["MusterEtcd", "MusterReading", "MusterHTTP", "MusterFleet", "MusterDemoCommand"]),
     module(
         "Simulation/MusterSimulation", rules, ["MusterSafety", "MusterFindings"],
+        ["MusterListSimulation"],
         ["MusterManager", "MusterAgent", "MusterViews", "MusterTesting", "MusterFleet"]),
     module("Simulation/MusterSimulateCommand", ["MusterCommandLine"]),
     program(
@@ -121,6 +161,7 @@ let simulation = [
 
 let support = [
     module("Support/MusterRuntime"),
+    module("Support/MusterDeliberateBugs"),
     module("Support/MusterCurl", ["CLibcurl"]),
     .target(
         name: "CSimdJSON", path: "Sources/Support/CSimdJSON",
@@ -139,7 +180,7 @@ let support = [
 
 let examples = [
     program("ClientService", in: "examples/client", ["MusterClient"]),
-    program("FileService", in: "examples/swift-service", ["MusterClient"]),
+    program("FileService", in: "examples/swift-service", ["MusterMember"]),
     program("EmbeddedManager", in: "examples/embedded", ["MusterManager"]),
     program("EmbeddedAgent", in: "examples/embedded-agent", ["MusterAgent", "MusterClient"]),
 ]
@@ -179,7 +220,7 @@ let suites = [
     tests(
         "MusterCoreTests", ["MusterSafety", "MusterReports", "MusterLiveness", "MusterAdmission"],
         ["MusterPlanner", "MusterIntents", "MusterChanges", "MusterPermits"]),
-    tests("MusterWireTests", exclude: ["golden"]),
+    tests("MusterWireTests", ["MusterList", "MusterListMessages"], exclude: ["golden"]),
     tests("MusterSchemaTests", ["MusterCommandLine"]),
     tests(
         "MusterLogTests", ["MusterSQLite", "MusterKafka", "CLibrdkafka"],
@@ -188,10 +229,13 @@ let suites = [
     tests("MusterLogChoiceTests", ["MusterLogChoice"]),
     tests(
         "MusterManagerTests",
-        ["MusterSQLite", "MusterManager", "MusterBacktest", "EmbeddedManager"]),
+        ["MusterSQLite", "MusterManager", "MusterBacktest", "EmbeddedManager", "MusterList"]),
+    tests("MusterListTests", ["MusterListSimulation", "MusterBackup"], exclude: ["testdata"]),
     tests("MusterAgentTests", ["MusterAgent", "MusterEtcd", "MusterKraft"]),
     tests("MusterRabbitTests", ["MusterAgent", "MusterRabbit"]),
-    tests("MusterClientTests", services, ["MusterSQLite", "MusterClient"]),
+    tests(
+        "MusterClientTests", services,
+        ["MusterSQLite", "MusterList", "MusterListMessages", "MusterMember", "MusterClient"]),
     tests("MusterCommandLineTests", ["MusterCommandLine", "MusterTableChecks"]),
     tests("MusterHTTPTests", ["MusterHTTP"]),
     tests("MusterSimulationTests", services, ["MusterFleet", "MusterSimulation"]),
@@ -201,7 +245,8 @@ let suites = [
         ["MusterFleet", "MusterSimulation", "MusterBackup", "MusterSQLite"]),
     tests(
         "MusterScenarioTests", commands,
-        ["MusterSQLite", "MusterAPI", "MusterSimulation", "MusterReleases"], exclude: ["testdata"]),
+        ["MusterSQLite", "MusterAPI", "MusterSimulation", "MusterReleases", "MusterList"],
+        exclude: ["testdata"]),
     tests("ReleasedTests", commands, ["MusterReleases"]),
     tests("MusterGuidesTests", ["MusterSQLite"]),
     tests("BenchmarkTests", ["MusterBenchmarks"]),
@@ -214,12 +259,13 @@ let package = Package(
         .executable(name: "muster", targets: ["muster"]),
         .executable(name: "muster-demo", targets: ["muster-demo"]),
         .executable(name: "muster-simulate", targets: ["muster-simulate"]),
+        .library(name: "MusterMember", targets: ["MusterMember"]),
         .library(name: "MusterClient", targets: ["MusterClient"]),
         .library(name: "MusterManager", targets: ["MusterManager"]),
         .library(name: "MusterAgent", targets: ["MusterAgent"]),
     ],
     targets: [
-        domain, components, logs, manager, agents, interfaces, simulation, support,
+        core, domain, components, logs, manager, agents, interfaces, simulation, support,
         examples, benchmarks, testSupport, suites,
     ].flatMap { $0 }.filter(isBuilt),
     swiftLanguageModes: [.v6],
@@ -273,8 +319,14 @@ func settings(_ name: String) -> [SwiftSetting] {
     ]
     var settings: [SwiftSetting] = [.treatAllWarnings(as: .error)]
     settings += features.map { .enableUpcomingFeature($0) }
+    let isOptimized = ["MusterValues", "MusterFormat", "MusterModel", "MusterWire", "MusterState"]
+        .contains(name)
+    if genericModules.contains(name) {
+        let everything = ["-Xfrontend", "-enable-cmo-everything"]
+        let isAlways = isForTests() && isOptimized
+        settings.append(.unsafeFlags(everything, isAlways ? nil : .when(configuration: .release)))
+    }
     if isForTests() {
-        let isOptimized = ["MusterModel", "MusterWire", "MusterState"].contains(name)
         let whole = ["-whole-module-optimization", "-num-threads", "2"]
         // The compiler neither reads a module twice nor checks its own intermediate code.
         let once = ["-no-emit-module-separately-wmo"]

@@ -17,7 +17,7 @@ struct LostRecordsTests {
         async throws
     {
         try await Scene.withList {
-            try await $0.join("n1", "n2")
+            try await $0.joinInTwoRecords()
         } then: { scene in
             try scene.sqlite(Self.cutEnd)
             // The second manager finds the same old checkpoint.
@@ -45,7 +45,7 @@ struct LostRecordsTests {
 
     @Test func `a running manager records the loss`() async throws {
         try await Scene.withList { scene in
-            try await scene.join("n1", "n2")
+            try await scene.joinInTwoRecords()
             try scene.sqlite(Self.cutEnd)
             try await eventually("the loss is recorded") { await losses(scene) > 0 }
             try await scene.join("n3")
@@ -57,12 +57,20 @@ struct LostRecordsTests {
 
     @Test func `a journal whose records only have other offsets has lost nothing`() async throws {
         try await Scene.withList {
-            try await $0.join("n1", "n2")
+            try await $0.joinInTwoRecords()
         } then: { scene in
             try scene.sqlite(
                 "UPDATE records SET offset = offset + 1000 WHERE topic = 'journal' AND offset > 2")
             try await scene.running { try await scene.join("n3") }
             #expect(await losses(scene) == 0)
         }
+    }
+}
+
+extension Scene {
+    /// So the cut leaves the record that has begun the cluster.
+    fileprivate func joinInTwoRecords() async throws {
+        try await join("n1")
+        try await join("n2")
     }
 }

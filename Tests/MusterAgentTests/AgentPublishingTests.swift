@@ -435,7 +435,7 @@ import Testing
         var world = AgentWorld()
         world.begin()
         let own = try world.member("n1", store: AgentWorld.store, start: 1)
-        let deletion = AgentInput.memberDeleted(key: MemberRecord.key(own.cluster, own.node))
+        let deletion = AgentInput.memberDeleted(key: MemberKey.bytes(own.cluster, own.node))
         func announcesStop(after inputs: AgentInput...) -> Bool {
             world.loop.handle(inputs, now: world.now).contains { effect in
                 guard case .append(_, let message, _) = effect,
@@ -450,7 +450,7 @@ import Testing
         #expect(
             !announcesStop(
                 after: .memberDeleted(
-                    key: MemberRecord.key(ClusterID(unchecked: "other"), own.node))))
+                    key: MemberKey.bytes(ClusterID(unchecked: "other"), own.node))))
         #expect(announcesStop(after: deletion))
     }
 

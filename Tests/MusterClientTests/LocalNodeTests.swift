@@ -55,6 +55,55 @@ struct LocalNodeTests {
         }
     }
 
+    @Test func `a node with data founds a list without any set-up, and the next node copies`()
+        async throws
+    {
+        try await MemoryCluster.with(nil) { world in
+            try await synced(world.start("n1", Service("first")))
+            let second = Service()
+            try await synced(world.start("n2", second))
+            #expect(await second.data == "of n1:4000")
+            try await eventually("it is told") { await second.members == ["n1", "n2"] }
+        }
+    }
+
+    @Test func `a node without data founds a list in which nobody copies`() async throws {
+        try await MemoryCluster.with(nil) { world in
+            try await synced(world.startWithoutData("n1"))
+            try await synced(world.startWithoutData("n2", leavesAtEnd: true))
+            let feed = try await MemberFeed("orders", log: world.log)
+            #expect(try await feed.membership().members.map(\.address) == ["n1:4000", "n2:4000"])
+            try await world.stop("n2")
+            for try await membership in feed.memberships() where membership.version == 3 {
+                #expect(membership.members.map(\.name) == ["n1"])
+                break
+            }
+            await feed.close()
+        }
+    }
+
+    @Test func `a node without data never becomes a member of a list with data`() async throws {
+        try await withFounder { world, first in
+            try await world.startWithoutData("n2")
+            try await eventually("it tries to join") {
+                try await first.membership().node("n2")?.standing == .joining
+            }
+            #expect(try await first.membership().members.map(\.name) == ["n1"])
+        }
+    }
+
+    @Test func `of two processes with one name, the older one ends`() async throws {
+        try await MemoryCluster.with(nil) { world in
+            let older = try await LocalNode(Node("n1"), in: "orders", log: world.log)
+            let running = Task { try await older.run() }
+            try await synced(older)
+            try await synced(world.startWithoutData("n1"))
+            await #expect(throws: ClientError.leaseLost("a newer process has become the node n1")) {
+                try await running.value
+            }
+        }
+    }
+
     @Test func `own data is overwritten only by request, and a removed service is stopped`()
         async throws
     {

@@ -8,7 +8,7 @@ import Testing
 final class MemoryCluster: Sendable {
     let cluster: Cluster
     let folder = FileManager.default.temporaryDirectory.appending(path: "muster-client-\(UUID())")
-    private let log: String
+    let log: String
     private let running = Mutex<[String: Task<Void, any Error>]>([:])
 
     private init(log: String) async throws {
@@ -16,7 +16,8 @@ final class MemoryCluster: Sendable {
         cluster = try await Cluster("orders", log: log)
     }
 
-    static func with(_ policy: PolicyChange, _ body: (MemoryCluster) async throws -> Void)
+    /// - Parameter policy: nil leaves the cluster without any set-up.
+    static func with(_ policy: PolicyChange?, _ body: (MemoryCluster) async throws -> Void)
         async throws
     {
         let lines = Mutex<[String]>([])
@@ -31,9 +32,10 @@ final class MemoryCluster: Sendable {
         // No folder exists if no node has started.
         defer { try? FileManager.default.removeItem(at: world.folder) }
         defer { for task in world.running.withLock({ $0 }).values { task.cancel() } }
-        try #require(
-            await world.cluster.configure(policy, because: "test", as: "test").outcome == .completed
-        )
+        if let policy {
+            let answer = try await world.cluster.configure(policy, because: "test", as: "test")
+            try #require(answer.outcome == .completed)
+        }
         try await body(world)
         for name in world.running.withLock({ $0 }).keys { try await world.stop(name) }
     }
@@ -48,6 +50,15 @@ final class MemoryCluster: Sendable {
     func start(_ name: String, _ service: some ClusterService) async throws -> LocalNode {
         let local = try await LocalNode(node(name), in: "orders", log: log) { _ in }
         running.withLock { $0[name] = Task { try await local.run(service) } }
+        return local
+    }
+
+    @discardableResult
+    func startWithoutData(_ name: String, leavesAtEnd: Bool = false) async throws -> LocalNode {
+        var node = Node(name, address: "\(name):4000")
+        node.leavesAtEnd = leavesAtEnd
+        let local = try await LocalNode(node, in: "orders", log: log) { _ in }
+        running.withLock { $0[name] = Task { try await local.run() } }
         return local
     }
 

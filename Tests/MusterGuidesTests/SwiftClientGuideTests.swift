@@ -41,7 +41,8 @@ struct SwiftClientGuideTests {
         let files = try FileManager.default.contentsOfDirectory(
             at: folder, includingPropertiesForKeys: nil)
         #expect(files.count > 10)
-        for file in files {
+        // That file re-exports MusterMember.
+        for file in files where file.lastPathComponent != "Exports.swift" {
             let imports = try String(contentsOf: file, encoding: .utf8)
                 .split(separator: "\n").filter { $0.contains("import ") && !$0.contains("//") }
             for line in imports {

@@ -90,7 +90,7 @@ extension JournalWorld {
         let home = Partitioner.partition(of: state.id, count: Self.partitions)
         let views = records[TopicPartition(.members, home)] ?? []
         for node in state.nodes.keys {
-            let key = MemberRecord.key(state.id, node)
+            let key = MemberKey.bytes(state.id, node)
             do {
                 let known = try views.filter { $0.key == key && $0.value != nil }.map { record in
                     try JSONReader().read(record.value ?? [], .exact) {

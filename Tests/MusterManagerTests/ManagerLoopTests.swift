@@ -469,7 +469,7 @@ import Testing
         let state = try #require(world.managers[0]?.loop.reader.state(of: cluster))
         let node = try #require(state.nodes.keys.first)
         let views = TopicPartition(.members, home.partition)
-        let key = MemberRecord.key(cluster, node)
+        let key = MemberKey.bytes(cluster, node)
         func view() -> LogRecord? { world.records[views]?.last { $0.key == key } }
         #expect(view()?.value != nil)
         // The decision is accepted, but its author dies before it publishes the new view.
@@ -500,7 +500,7 @@ import Testing
         let node = try #require(
             world.managers[0]?.loop.reader.state(of: cluster)?.nodes.keys.first)
         let views = TopicPartition(.members, home.partition)
-        let key = MemberRecord.key(cluster, node)
+        let key = MemberKey.bytes(cluster, node)
         func published() -> [LogRecord] { world.records[views]?.filter { $0.key == key } ?? [] }
         let before = published().count
         let journaled = world.records[TopicPartition(.journal, home.partition)]?.count ?? 0
@@ -538,7 +538,7 @@ import Testing
         }
         try world.rest(0)
         let (home, cluster) = (world.home(0), world.fleets[0].cluster)
-        let key = MemberRecord.key(cluster, voters[1].node)
+        let key = MemberKey.bytes(cluster, voters[1].node)
         func published() -> [LogRecord] {
             world.records[TopicPartition(.members, home.partition)]?.filter { $0.key == key } ?? []
         }
@@ -579,7 +579,7 @@ import Testing
         // A gap never causes considered inputs to be considered again.
         var behind = state
         for next in [Offset(2), Offset(9)] {
-            let gap = Decision.ManagerCause.inputsLost(home, from: .zero, next: next, reason: "")
+            let gap = ManagerCause.inputsLost(home, from: .zero, next: next, reason: "")
             var decision = given
             decision.cause = .manager(gap)
             behind.evolve(decision, hash: SHA256.hash(of: record.bytes))

@@ -1,13 +1,15 @@
+import MusterJournal
 import MusterManager
 import MusterModel
 import Testing
 
 struct ReadingPaceTests {
     @Test func `a cluster with short time limits is read at once`() {
-        var policy = Policy()
-        #expect(ReadingPace.suits(policy))
-        policy.lease = .seconds(2)
-        #expect(!ReadingPace.suits(policy))
+        var state = ComponentSamples.state
+        state.policy = Policy()
+        #expect(state.limits.map(ReadingPace.suits) == true)
+        state.policy?.lease = .seconds(2)
+        #expect(state.limits.map(ReadingPace.suits) == false)
     }
 
     @Test(arguments: [(10, true), (100, false)])

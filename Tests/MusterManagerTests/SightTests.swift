@@ -129,7 +129,7 @@ import Testing
         try world.rest(0)
         #expect(try state(world, 0).nodes[node] == nil)
         let members = TopicPartition(.members, world.home(0).partition)
-        let key = MemberRecord.key(world.fleets[0].cluster, node)
+        let key = MemberKey.bytes(world.fleets[0].cluster, node)
         let last = try #require(world.records[members]?.last { $0.key == key })
         #expect(last.value == nil)
     }

@@ -69,7 +69,7 @@ struct ScriptJournalTests {
         var state = journal.state(of: ClusterID(unchecked: "troubles"))
         let place = Position(TopicPartition(.events, 0), Offset(7))
         journal.write(.manager(.unreadable(place, appended: now)), [], &state, at: now)
-        let lost = Decision.ManagerCause.inputsLost(
+        let lost = ManagerCause.inputsLost(
             place.partition, from: Offset(8), next: Offset(12), reason: "disk lost")
         journal.write(.manager(lost), [], &state, at: now)
         let refusals = Refusal.Code.allCases.map { code in

@@ -16,7 +16,8 @@ struct GoldenMessage: Sendable, CustomTestStringConvertible {
 /// Each message with all optional members, some messages also without them, and a decision for each
 /// kind of cause.
 enum GoldenMessages {
-    static let all: [GoldenMessage] = inputs.map(\.golden) + journal + views
+    static let all: [GoldenMessage] =
+        inputs.map(\.golden) + journal + views + GoldenListMessages.all
 
     struct Input: Sendable {
         let name: String

@@ -81,8 +81,8 @@ struct JournalRecordTests {
 
     @Test func `a record in an unknown format requires an upgrade`() {
         let bytes = String(decoding: Self.records[1], as: UTF8.self)
-            .replacing(#""format":"1""#, with: #""format":"2","new":{}"#)
-        #expect(throws: DecisionError.upgrade(format: "2")) {
+            .replacing(#""format":"1""#, with: #""format":"3","new":{}"#)
+        #expect(throws: DecisionError.upgrade(format: "3")) {
             try JournalRecordReader().decision(of: Array(bytes.utf8))
         }
     }

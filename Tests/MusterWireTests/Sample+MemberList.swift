@@ -31,7 +31,7 @@ extension Sample {
     }()
 
     static let listEvents: [Event] = {
-        let events: [ListEvent] = [
+        let events: [DescribedListEvent] = [
             .noted(digest: .max), .ignored(n3, .synced, why: .noOpenCopy), .cameUp(upLeast),
             .wentDown(n3, reason: "no ping"),
             .joinRequested(n3, request), .joinAbandoned(n3), .excluded(n3),
@@ -58,11 +58,11 @@ extension Sample {
         var state = ClusterState(id: cluster, genesis: hash(1))
         (state.nodes[n1], state.membershipVersion) = (node, MembershipVersion(4))
 
-        var list = MemberList()
+        var list = ListDescription()
         (list.origin, list.awaitsConfirmation, list.raftReport) = (
             .adopted, true, .init(node: n2, at: time(1))
         )
-        (list.outageEnd, list.recentEvents, list.index) = (time(2), [.max], ListIndex(state.nodes))
+        (list.outageEnd, list.recentEvents) = (time(2), [.max])
         list.announcements = [
             IssuedCommand(id: commandID, command: announcement(.removeMember), issued: time(3))
         ]
@@ -79,7 +79,7 @@ extension Sample {
     private static let copy = IssuedCommand(
         id: commandID, command: command(.syncGroup(source: n2, scope: .full), full: false),
         issued: time(1))
-    private static let failedCopy = Listing.Failure(
+    private static let failedCopy = CopyFailure(
         count: 2, source: n2, reason: "disk full", retryAt: time(9))
 
     private static func announcement(_ action: Command.Action) -> Command {

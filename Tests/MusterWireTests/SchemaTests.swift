@@ -17,6 +17,8 @@ struct SchemaTests {
     /// The event types that the schema of a decision allows.
     static func eventTypes(of schema: Data) -> Set<String>? {
         var node = try? JSONSerialization.jsonObject(with: schema)  // the result is nil, too
+        // The first form is format 1.
+        node = ((node as? [String: Any])?["anyOf"] as? [Any])?.first
         for name in ["properties", "decision", "properties", "events", "items", "anyOf"] {
             node = (node as? [String: Any])?[name]
         }

@@ -110,7 +110,7 @@ struct ViewRecordTests {
             #expect(read == view)
         }
         #expect(MemberRecord(Sample.state, Sample.n2) == nil)
-        let tombstone = MemberRecord.outgoing(forgotten: Sample.n2, of: Sample.cluster)
+        let tombstone = OutgoingRecord.forgotten(Sample.n2, of: Sample.cluster)
         #expect(tombstone.value == nil)
         #expect(tombstone.key == Array("orders/n2".utf8))
     }

@@ -32,7 +32,7 @@ import Testing
             sentence: "its tables do not match its format: no such column: headers"),
         Bad(
             testDescription: "a journal of a later format",
-            change: header(#""format":"1""#, #""format":"2""#),
+            change: header(#""format":"1""#, #""format":"3""#),
             sentence: "the header of journal partition 0 cannot be read"),
         Bad(
             testDescription: "a journal with one partition of a later format",
@@ -92,10 +92,10 @@ import Testing
             try program.change(
                 """
                 UPDATE records SET value = replace(value, '"decision":{"format":"1"', \
-                '"decision":{"format":"2"') WHERE \(newest)
+                '"decision":{"format":"3"') WHERE \(newest)
                 """)
             let record = try program.query("SELECT value FROM records WHERE \(newest)")
-            try #require(record.contains(#""format":"2""#))
+            try #require(record.contains(#""format":"3""#))
             let count = "SELECT count(*) FROM records WHERE topic = 'journal' AND key = 'dev'"
             let decisions = try program.query(count)
             let (_, output) = try await program.managed {

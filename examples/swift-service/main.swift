@@ -1,6 +1,6 @@
 // A node that keeps one file: FileService LOG CLUSTER NODE FOLDER. It leaves when its standard input ends.
 import Foundation
-import MusterClient
+import MusterMember
 
 struct FileService: ClusterService {
     let file: URL

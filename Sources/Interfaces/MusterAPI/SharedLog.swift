@@ -316,8 +316,9 @@ package actor SharedLog {
     ) async throws -> [TopicPartition: Offset] {
         let now = max(Self.now, follower?.projection.newest ?? .zero)
         let states = follower?.projection.keptClusters ?? []
+        let summaries = checkpoints.values.silenceSummaries
         let begin =
-            states.map { $0.evidenceBegin(now, given: checkpoints.values) - $0.reportLookBack }
+            states.map { $0.evidenceBegin(now, given: summaries[$0.id]) - $0.reportLookBack }
             .min() ?? now
         (evidence, hasHeard) = ([:], false)
         var open: [TopicPartition: Offset] = [:]
@@ -372,7 +373,9 @@ struct HeardInputs {
     private func input(_ batch: RecordBatch, _ index: Int) -> Input? {
         let view = batch[index]
         if batch.partition.topic == .snapshots {
-            return ProjectionLoader.checkpoint(in: batch, index, json).map { .checkpoint($0) }
+            return ChainLoader<AnyCluster>.checkpoint(in: batch, index, json).map {
+                .checkpoint($0)
+            }
         }
         let heard = Evidence.Heard(
             position: Position(batch.partition, view.offset), appended: view.appended)

@@ -23,11 +23,13 @@ internal import MusterWire
 /// was cancelled.
 public struct Cluster: Sendable {
     /// The cluster's name.
-    public let name: String
-    let id: ClusterID
-    let log: any EventLog
-    let readers: ReaderPool
-    let logger: Logger
+    public var name: String { id.text }
+    let feed: MemberFeed
+
+    var id: ClusterID { feed.id }
+    var log: any EventLog { feed.log }
+    var readers: ReaderPool { feed.readers }
+    var logger: Logger { feed.logger }
 
     /// Opens an existing log. Close the cluster when done.
     ///
@@ -43,24 +45,18 @@ public struct Cluster: Sendable {
 
     /// The same with the file of `muster token create`, for a log over HTTPS.
     public init(_ name: String, log url: String, credential: String?) async throws {
-        let id: ClusterID = try ClientError.name(name, "cluster")
-        let log = try await ClientError.translating {
-            try await LogChoice.open(url, for: .publish, credential: credential)
-        }
-        self.init(id, log: log, logger: Logger(level: .warning))
+        self.init(try await MemberFeed(name, log: url, for: .publish, credential: credential))
     }
 
     /// A cluster on an open log, which `close` closes.
     package init(_ id: ClusterID, log: any EventLog, logger: Logger) {
-        name = id.text
-        self.id = id
-        self.log = log
-        self.logger = logger
-        readers = ReaderPool(log)
+        self.init(MemberFeed(id, log: log, logger: logger))
     }
 
+    init(_ feed: MemberFeed) { self.feed = feed }
+
     /// Completes all appends and closes the log. Later calls fail.
-    public func close() async { await log.close() }
+    public func close() async { await feed.close() }
 
     /// The current membership.
     public func membership() async throws -> Membership {
@@ -72,7 +68,9 @@ public struct Cluster: Sendable {
         do {
             return try await ClusterFollower(id, log, readers)
         } catch LogError.permission where log.generation != nil {
-            return try await ViewFollower(id, log, readers)
+            return try await ViewFollower<AnyNodeRecord>(feed)
+        } catch {
+            throw ClientError.translated(ifOfJournal: error)
         }
     }
 
@@ -135,8 +133,5 @@ public struct Cluster: Sendable {
         }
     }
 
-    static func random() -> String {
-        var random = SystemRandomNumberGenerator()
-        return "\(Identifier(high: random.next(), low: random.next()))"
-    }
+    static func random() -> String { "\(Identifier.fresh())" }
 }

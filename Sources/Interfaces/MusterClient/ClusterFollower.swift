@@ -36,7 +36,13 @@ final class ClusterFollower: MembershipFollower {
 
     var membership: Membership { Membership(state, id) }
 
-    func readOn() async throws { _ = try await next(waitingUpTo: .seconds(10)) }
+    func readOn() async throws {
+        do {
+            _ = try await next(waitingUpTo: .seconds(10))
+        } catch {
+            throw ClientError.translated(ifOfJournal: error)
+        }
+    }
 
     /// The new decisions; empty at the time limit, and while the log does not answer.
     func next(waitingUpTo limit: Duration) async throws -> [HistoryEntry] {

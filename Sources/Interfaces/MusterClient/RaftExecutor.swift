@@ -77,6 +77,20 @@ struct RaftExecutor: Executor {
     }
 }
 
+extension CopySource {
+    /// Nil if the command is no copy.
+    fileprivate init?(_ work: Work, _ progress: @escaping @Sendable (CopyProgress) -> Void) {
+        guard case .syncGroup(let source, _) = work.command.action, let group = work.command.group
+        else { return nil }
+        self.init(
+            node: source.text, address: work.members[source] ?? work.command.address,
+            group: group.text
+        ) {
+            progress(CopyProgress(group: group, bytes: $0, bytesTotal: $1))
+        }
+    }
+}
+
 extension GroupMember {
     fileprivate init(_ work: Work) {
         self.init(

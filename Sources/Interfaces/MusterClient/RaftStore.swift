@@ -18,7 +18,7 @@
 ///
 /// No command runs twice, but a new one may ask for what is already so. It has to succeed then.
 /// Except for `copy`, a call is cancelled after a minute.
-public protocol RaftStore: ClusterService {
+public protocol RaftStore: DrivenService {
     /// What the Raft library can do.
     var capabilities: RaftCapabilities { get }
 

@@ -12,7 +12,15 @@ package struct ClusterNames {
     private var known: [ClusterID]
     /// Whether the names of all clusters are known. Otherwise none is taken for new.
     private var isComplete = true
-    private var withMemberList: Set<ClusterID> = []
+    /// The clusters whose kind is decided.
+    private var kinds: [ClusterID: Kind] = [:]
+
+    /// The kind of a cluster.
+    package enum Kind {
+        case list, raft
+        /// Its first node will decide.
+        case open
+    }
 
     package init(known: [ClusterID]) { self.known = known }
 
@@ -22,7 +30,9 @@ package struct ClusterNames {
         do {
             let projection = try await ProjectionLoader().load(log)
             self.init(known: projection.keptClusters.map(\.id))
-            withMemberList = Set(projection.keptClusters.filter(\.hasMemberList).map(\.id))
+            for cluster in projection.reader.clusters.map(\.fold) where !cluster.isKindOpen {
+                kinds[cluster.id] = cluster.raft == nil ? .list : .raft
+            }
         } catch ProjectionError.empty {
             self.init(known: [])
         } catch LogError.permission {
@@ -44,10 +54,8 @@ package struct ClusterNames {
         return names
     }
 
-    /// Whether the members of a cluster follow from events; nil if this user may not read that.
-    package func hasMemberList(_ name: ClusterID) -> Bool? {
-        isComplete ? withMemberList.contains(name) : nil
-    }
+    /// Nil if this user may not read that.
+    package func kind(of name: ClusterID) -> Kind? { isComplete ? kinds[name] ?? .open : nil }
 
     /// - Throws: an error for a new name that begins or ends with a space.
     package func refuseOuterSpace(_ name: ClusterID) throws(CommandError) {

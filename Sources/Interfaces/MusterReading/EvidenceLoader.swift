@@ -12,7 +12,7 @@ package import MusterWire
 package struct EvidenceLoader {
     private let log: any EventLog
     private let now: Timestamp
-    private let checkpoints: [Checkpoint]
+    private let summaries: [ClusterID: SilenceSummary]
     private let timeSinceNow: () -> Duration
     private let inputs = InputReader()
 
@@ -26,7 +26,7 @@ package struct EvidenceLoader {
     ) {
         self.log = log
         self.now = now
-        self.checkpoints = checkpoints
+        summaries = checkpoints.silenceSummaries
         self.timeSinceNow = timeSinceNow
     }
 
@@ -39,7 +39,7 @@ package struct EvidenceLoader {
         var found: [ClusterID: HeardMessages] = [:]
         var starts: [ClusterID: Timestamp] = [:]
         for state in states {
-            let begin = state.evidenceBegin(now, given: checkpoints)
+            let begin = state.evidenceBegin(now, given: summaries[state.id])
             found[state.id] = HeardMessages(of: state, since: begin)
             starts[state.id] = begin - state.reportLookBack
         }
@@ -48,7 +48,7 @@ package struct EvidenceLoader {
         }
         var evidence = found.compactMapValues { $0.messages.isEmpty ? nil : $0.evidence(depth) }
         for state in states {
-            checkpoints.silenceSummary(of: state.id)?.extend(
+            summaries[state.id]?.extend(
                 &evidence[state.id, default: Evidence()], of: state)
         }
         return evidence
@@ -89,7 +89,7 @@ package struct EvidenceLoader {
         if let newest = found.lazy.map(\.heard.appended).max() {
             // The log's clock may be ahead of this machine's, so also count back from its last record.
             // A summary that was written meanwhile counts only together with its last view.
-            let summarized = starts.keys.compactMap { checkpoints.silenceSummary(of: $0) }.flatMap(
+            let summarized = starts.keys.compactMap { summaries[$0] }.flatMap(
                 \.absences
             ).map(\.until).max()
             let end = max(now, newest - timeSinceNow(), summarized ?? now)
@@ -101,10 +101,10 @@ package struct EvidenceLoader {
 
 extension ClusterState {
     /// From when a reader needs the heartbeats of this cluster.
-    package func evidenceBegin(_ now: Timestamp, given checkpoints: [Checkpoint]) -> Timestamp {
+    package func evidenceBegin(_ now: Timestamp, given summary: SilenceSummary?) -> Timestamp {
         let policy = policy ?? Policy()
         let recent = now - policy.lease * (Policy.downLeases + 1) - policy.stabilization
         return min(
-            recent, startOfRemovalEvidence(given: checkpoints.silenceSummary(of: id)) ?? recent)
+            recent, startOfRemovalEvidence(given: summary) ?? recent)
     }
 }

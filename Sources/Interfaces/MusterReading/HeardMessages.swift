@@ -1,4 +1,5 @@
 import MusterCore
+import MusterJournal
 package import MusterModel
 import MusterState
 package import MusterWire

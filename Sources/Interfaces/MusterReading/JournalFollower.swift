@@ -25,7 +25,7 @@ package final class JournalFollower {
     ///   - withEvents: whether `cause.event` is kept in the decisions.
     package init(_ projection: Projection, _ reader: any LogReader, withEvents: Bool = false) {
         self.projection = projection
-        self.projection.reader.withEvents = withEvents
+        self.projection.reader.decoding.withEvents = withEvents
         self.reader = reader
         for (partition, offset) in projection.reader.positions.sorted(by: { $0.key < $1.key }) {
             reader.assign(TopicPartition(.journal, partition), from: offset)

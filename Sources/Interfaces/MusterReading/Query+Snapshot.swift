@@ -49,7 +49,7 @@ extension Query {
         for number in projection.reader.headers.keys {
             try await log.readInPlace(TopicPartition(.snapshots, number), since: since) {
                 batch, index in
-                if let checkpoint = ProjectionLoader.checkpoint(in: batch, index, json) {
+                if let checkpoint = ChainLoader<AnyCluster>.checkpoint(in: batch, index, json) {
                     found.append(checkpoint)
                 }
             }

@@ -1,5 +1,5 @@
 import MusterLog
-import MusterModel
+import MusterValues
 import Synchronization
 
 /// What librdkafka has recently said about the connections of all clients with the same settings.

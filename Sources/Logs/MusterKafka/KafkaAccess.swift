@@ -1,7 +1,7 @@
 import Glibc
 import MusterLog
-import MusterModel
 import MusterRuntime
+import MusterValues
 import Synchronization
 
 /// What the parts of one log share: the settings that work, and the recent faults.

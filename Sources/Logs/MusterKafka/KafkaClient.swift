@@ -2,8 +2,8 @@ import CLibrdkafka
 import Dispatch
 import Glibc
 import MusterLog
-import MusterModel
 import MusterRuntime
+import MusterValues
 import Synchronization
 
 /// A handle of librdkafka.

@@ -1,5 +1,5 @@
 import MusterLog
-import MusterModel
+import MusterValues
 import Synchronization
 
 /// The clients that requests and readers of history share, because each new one has to connect and log in.

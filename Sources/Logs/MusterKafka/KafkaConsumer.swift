@@ -1,7 +1,7 @@
 import CLibrdkafka
 import MusterLog
-import MusterModel
 import MusterRuntime
+import MusterValues
 
 /// A client that fetches for one reader, with one queue for all its partitions.
 final class KafkaConsumer {

@@ -1,7 +1,7 @@
 import CLibrdkafka
 import MusterLog
-import MusterModel
 import MusterRuntime
+import MusterValues
 import Synchronization
 
 /// The consumers of one reader: one for inputs, which returns only committed records, and one for

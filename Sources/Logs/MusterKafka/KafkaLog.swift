@@ -1,6 +1,6 @@
 import Glibc
 package import MusterLog
-package import MusterModel
+package import MusterValues
 import Synchronization
 
 /// The log on Apache Kafka. It uses librdkafka.

@@ -1,7 +1,7 @@
 import CLibrdkafka
 import MusterLog
-import MusterModel
 import MusterRuntime
+import MusterValues
 
 /// A member of a consumer group of managers. Its consumer reads no records. It only learns which
 /// journal partitions are assigned to the member. Its thread polls until the member leaves, and

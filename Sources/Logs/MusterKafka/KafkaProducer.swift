@@ -2,8 +2,8 @@ import CLibrdkafka
 import Dispatch
 import Glibc
 import MusterLog
-import MusterModel
 import MusterRuntime
+import MusterValues
 import Synchronization
 
 /// Appends records: an idempotent producer that waits for all in-sync replicas, and the thread that

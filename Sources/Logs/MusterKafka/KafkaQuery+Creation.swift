@@ -1,6 +1,6 @@
 import CLibrdkafka
 import MusterLog
-import MusterModel
+import MusterValues
 import Synchronization
 
 // Creates topics. Some Kafka services refuse settings of new topics that other brokers need. Their

@@ -1,6 +1,6 @@
 import CLibrdkafka
 import MusterLog
-import MusterModel
+import MusterValues
 import Synchronization
 
 // The check of the topics before a manager starts. A setting is blocking if decisions could be

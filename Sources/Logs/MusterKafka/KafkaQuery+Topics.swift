@@ -1,7 +1,7 @@
 import CLibrdkafka
 import Glibc
 import MusterLog
-import MusterModel
+import MusterValues
 
 // Changes and describes the topics with the administration requests of Kafka.
 

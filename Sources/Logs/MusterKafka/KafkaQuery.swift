@@ -2,8 +2,8 @@ import CLibrdkafka
 import Dispatch
 import Glibc
 import MusterLog
-import MusterModel
 import MusterRuntime
+import MusterValues
 import Synchronization
 
 /// Requests to the brokers. Each blocks its thread, so call them on a thread of the backend or with

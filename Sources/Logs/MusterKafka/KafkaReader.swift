@@ -1,7 +1,7 @@
 import Dispatch
 import MusterLog
-import MusterModel
 import MusterRuntime
+import MusterValues
 import Synchronization
 
 /// A reader with its own consumers. They are used only on the reader's queue. `assign` and

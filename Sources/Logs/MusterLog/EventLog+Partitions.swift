@@ -1,5 +1,5 @@
-package import MusterModel
-internal import MusterWire
+internal import MusterFormat
+package import MusterValues
 
 // A tool can add partitions to the topics of Kafka, and nothing takes them away again. Clusters stay
 // in the partitions that follow from the number in the journal's header.

@@ -1,4 +1,4 @@
-package import MusterModel
+package import MusterValues
 
 extension EventLog {
     /// Calls `body` with a reader, and closes it afterwards.

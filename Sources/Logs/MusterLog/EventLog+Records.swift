@@ -1,4 +1,4 @@
-package import MusterModel
+package import MusterValues
 
 extension EventLog {
     /// Passes on every record of a partition, in order.

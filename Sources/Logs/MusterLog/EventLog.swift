@@ -1,4 +1,4 @@
-package import MusterModel
+package import MusterValues
 
 /// The log in which Muster stores all data: topics with partitions. Each partition is an ordered
 /// sequence of records.

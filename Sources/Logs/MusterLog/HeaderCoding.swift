@@ -1,5 +1,5 @@
-package import MusterModel
-internal import MusterWire
+internal import MusterFormat
+package import MusterValues
 
 /// The headers of a record as one sequence of bytes, for backends that cannot store headers.
 ///

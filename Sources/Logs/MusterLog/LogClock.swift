@@ -1,4 +1,5 @@
-package import MusterModel
+internal import MusterDeliberateBugs
+package import MusterValues
 
 /// The time of the log as a manager knows it: the append time of the newest record read, plus the
 /// monotonic time since then. It does not use a wall clock.
@@ -13,6 +14,10 @@ package struct LogClock: Sendable {
     private var read: Duration = .zero
     /// The most reliable source that has set the clock, and when; nil before the first live record.
     private var basis: (source: Source, at: Duration)?
+
+    /// The estimate before the last step back, and when that step came. A record that was only read late
+    /// looks like such a step, and must not make the inputs after it look as if they came from the future.
+    private var beforeStepBack: (time: Timestamp, at: Duration)?
 
     /// Who wrote a record, in the order of reliability.
     package enum Source: Int, Sendable {
@@ -44,6 +49,10 @@ package struct LogClock: Sendable {
             if isOutvoted(source, now) { return }
             basis = (source, now)
         }
+        if let estimate = time(now), moment < estimate, estimate >= earlierEstimate(now) ?? estimate
+        {
+            beforeStepBack = (estimate, now)
+        }
         appended = moment
         read = now
     }
@@ -60,9 +69,14 @@ package struct LogClock: Sendable {
     /// the log.
     package func moment(of appended: Timestamp, now: Duration) -> Timestamp {
         guard let basis, basis.source != .others, let estimate = time(now),
-            appended - estimate > Self.leapMin
+            appended - max(estimate, earlierEstimate(now) ?? estimate) > Self.leapMin
         else { return appended }
         return estimate
+    }
+
+    /// What the time would be without a recent step back; nil if there was none.
+    private func earlierEstimate(_ now: Duration) -> Timestamp? {
+        beforeStepBack.flatMap { now - $0.at < Self.basisMax ? $0.time + (now - $0.at) : nil }
     }
 
     /// Whether the clock currently follows a more reliable source.

@@ -1,4 +1,4 @@
-package import MusterModel
+package import MusterValues
 
 /// An operating error of a log. It is neither the refusal of a request nor a bug.
 ///

@@ -1,4 +1,4 @@
-package import MusterModel
+package import MusterValues
 
 /// Reads partitions of a log. Each partition has its own position.
 ///

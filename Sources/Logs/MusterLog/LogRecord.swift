@@ -1,4 +1,4 @@
-package import MusterModel
+package import MusterValues
 
 /// A record of the log that owns its bytes.
 ///

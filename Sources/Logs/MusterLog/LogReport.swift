@@ -1,4 +1,4 @@
-package import MusterModel
+package import MusterValues
 
 /// The brokers and topics of a log, and the problems that Muster has found.
 package struct LogReport: Sendable {

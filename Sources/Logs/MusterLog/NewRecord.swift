@@ -1,5 +1,5 @@
-package import MusterModel
-package import MusterWire
+package import MusterFormat
+package import MusterValues
 
 /// A record to append.
 package struct NewRecord: Hashable, Sendable {

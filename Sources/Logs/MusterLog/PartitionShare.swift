@@ -1,4 +1,4 @@
-import MusterModel
+import MusterValues
 
 /// Divides partitions among members. Each member gets a range of about the same size, in the order
 /// of the members' names. Therefore every member computes the same result.

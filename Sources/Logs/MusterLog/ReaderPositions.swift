@@ -1,4 +1,4 @@
-package import MusterModel
+package import MusterValues
 
 /// The positions of a reader in its partitions.
 package struct ReaderPositions: Sendable {

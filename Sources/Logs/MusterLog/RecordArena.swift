@@ -1,5 +1,5 @@
-package import MusterModel
-internal import MusterWire
+internal import MusterFormat
+package import MusterValues
 
 /// Builds a batch in a single allocation, for backends that copy records out of their store.
 ///

@@ -1,5 +1,5 @@
-package import MusterModel
-package import MusterWire
+package import MusterFormat
+package import MusterValues
 
 /// Consecutive records of one partition, borrowed from the backend.
 ///

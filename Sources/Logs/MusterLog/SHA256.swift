@@ -1,5 +1,5 @@
 internal import CLibcrypto
-package import MusterModel
+package import MusterValues
 
 /// SHA-256 hashes. Pointers are borrowed for the call.
 package enum SHA256 {

@@ -1,4 +1,4 @@
-package import MusterModel
+package import MusterValues
 
 /// The partitions, cleanup and replication of a topic.
 package struct TopicSettings: Hashable, Sendable {

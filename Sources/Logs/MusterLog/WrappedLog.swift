@@ -1,4 +1,4 @@
-package import MusterModel
+package import MusterValues
 
 /// A log that forwards calls to another log, except for those that the conforming type implements.
 /// `heldBack`, `inspect` and `partitionCounts` are not forwarded: they use the defaults of

@@ -1,10 +1,10 @@
 import Glibc
 import MusterKafka
 package import MusterLog
-import MusterModel
 import MusterRemote
 import MusterRuntime
 import MusterSQLite
+import MusterValues
 
 /// Opens a log of any backend by its URL.
 package enum LogChoice {

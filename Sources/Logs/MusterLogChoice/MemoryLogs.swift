@@ -1,6 +1,6 @@
 package import MusterLog
-import MusterModel
 import MusterRuntime
+import MusterValues
 import Synchronization
 
 /// The logs in the memory of this process. Each lasts as long as somebody uses it.

@@ -1,7 +1,7 @@
 import Glibc
+import MusterFormat
 package import MusterLog
 import MusterRuntime
-import MusterWire
 
 /// How a client proves who it is, and how it recognizes the server: the content of `--credential`.
 ///

@@ -1,7 +1,7 @@
+import MusterFormat
 import MusterLog
-import MusterModel
 import MusterRuntime
-import MusterWire
+import MusterValues
 import Synchronization
 
 /// The servers of one log. A client stays with one of them until that fails.

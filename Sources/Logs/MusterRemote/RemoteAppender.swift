@@ -1,5 +1,5 @@
+import MusterFormat
 import MusterLog
-import MusterWire
 import Synchronization
 
 /// Appends in order: one request at a time, with the records that were submitted meanwhile.

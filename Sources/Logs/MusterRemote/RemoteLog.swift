@@ -1,6 +1,6 @@
+import MusterFormat
 package import MusterLog
-package import MusterModel
-import MusterWire
+package import MusterValues
 import Synchronization
 
 /// A log behind servers that speak HTTPS. Offsets, append times and durability are those of that log.

@@ -1,7 +1,7 @@
+import MusterFormat
 import MusterLog
-import MusterModel
 import MusterRuntime
-import MusterWire
+import MusterValues
 import Synchronization
 
 /// Reads with requests that wait at the server. Each names its positions, so any server can answer it.

@@ -1,5 +1,5 @@
-import MusterModel
 import MusterRuntime
+import MusterValues
 
 /// The clock for append times. It reads the wall clock once, and then adds the time of the clock
 /// that runs since boot. Therefore a change of the wall clock moves no deadline.

@@ -1,5 +1,5 @@
 import MusterLog
-import MusterModel
+import MusterValues
 
 /// Commits records in one transaction, and gives each its offset and its time.
 ///

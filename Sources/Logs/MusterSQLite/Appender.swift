@@ -1,7 +1,7 @@
 import Dispatch
 import MusterLog
-import MusterModel
 import MusterRuntime
+import MusterValues
 import Synchronization
 
 /// Writes to the log on its own queue. It commits all records submitted so far in one transaction.

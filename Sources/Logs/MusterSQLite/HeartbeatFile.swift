@@ -1,6 +1,6 @@
 import Glibc
 import MusterLog
-import MusterModel
+import MusterValues
 
 /// The file beside a log that has its heartbeats. `HeartbeatRoute` says when it counts.
 ///

@@ -1,5 +1,5 @@
 import MusterLog
-import MusterModel
+import MusterValues
 
 /// In which file are the heartbeats of this log now?
 ///

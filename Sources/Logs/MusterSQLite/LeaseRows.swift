@@ -1,5 +1,5 @@
 import MusterLog
-import MusterModel
+import MusterValues
 
 /// The rows of the table `leases` from the view of one member, on one connection.
 ///

@@ -1,6 +1,6 @@
 import MusterLog
-import MusterModel
 import MusterRuntime
+import MusterValues
 
 /// A member of a group whose members share the journal partitions. Each member has a row in the
 /// table `leases`.

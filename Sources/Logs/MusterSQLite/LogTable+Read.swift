@@ -1,5 +1,5 @@
 import MusterLog
-import MusterModel
+import MusterValues
 
 extension LogTable {
     /// The records from a position on: at least one, at most `max`, and about `bytes` bytes. nil if

@@ -1,6 +1,6 @@
 import Glibc
 import MusterLog
-import MusterModel
+import MusterValues
 
 /// The SQL statements of a log on one connection. Each is prepared once. The statements about
 /// heartbeats run in the file that has them, which joins a transaction when it is first used there.

@@ -1,5 +1,5 @@
 import MusterLog
-import MusterModel
+import MusterValues
 import Synchronization
 
 /// The readers of one log in this process. Commits of this process wake them.

@@ -1,5 +1,5 @@
 import MusterLog
-import MusterModel
+import MusterValues
 
 /// Searches for records after some positions. Does not search again if nothing has changed.
 struct ReaderScan {

@@ -1,5 +1,5 @@
 import MusterLog
-import MusterModel
+import MusterValues
 
 /// The state of a reader: its positions, the batches read in advance, and the waiting request.
 ///

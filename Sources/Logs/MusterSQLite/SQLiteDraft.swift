@@ -1,8 +1,8 @@
 import Dispatch
 import Glibc
 package import MusterLog
-package import MusterModel
 import MusterRuntime
+package import MusterValues
 import Synchronization
 
 /// A new log that gets its name only when it is filled and durable.

@@ -1,8 +1,8 @@
 import Dispatch
 import Glibc
 package import MusterLog
-package import MusterModel
 import MusterRuntime
+package import MusterValues
 import Synchronization
 
 /// The embedded backend: a log in a SQLite file. Each acknowledged append is durable, except for the

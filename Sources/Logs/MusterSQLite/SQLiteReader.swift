@@ -1,6 +1,6 @@
 import MusterLog
-import MusterModel
 import MusterRuntime
+import MusterValues
 import Synchronization
 
 /// A reader with its own connection and thread.

@@ -1,5 +1,5 @@
 import MusterLog
-import MusterModel
+import MusterValues
 
 /// Retention and compaction, in small transactions between appends. They do not change the offsets
 /// of the remaining records.

@@ -89,6 +89,10 @@ package enum SimulateCommand {
                 "as --placed, with nodes that reject replicas, are slow or full, or lose leaderships"
         ),
         CommandOption(
+            flag: "lists",
+            summary:
+                "simulate member lists with services and operators, in place of the other modes"),
+        CommandOption(
             flag: "first",
             summary: "stop at the first failure, and do not reduce its faults"),
         CommandOption(flag: "trace", summary: "print every step"),

@@ -15,6 +15,18 @@ package struct SimulatedLog {
         Offset(UInt64(records[partition]?.count ?? 0))
     }
 
+    /// The ends of several partitions.
+    package func ends(of partitions: [TopicPartition]) -> SortedMap<TopicPartition, Offset> {
+        var ends = SortedMap<TopicPartition, Offset>()
+        for partition in partitions { ends[partition] = end(of: partition) }
+        return ends
+    }
+
+    /// All partitions of a topic.
+    package func partitions(of topic: Topic) -> [TopicPartition] {
+        (0..<width).map { TopicPartition(topic, $0) }
+    }
+
     /// The record at that position; nil if there is none.
     package func record(at position: Position) -> LogRecord? {
         position.offset < end(of: position.partition)

@@ -37,6 +37,7 @@ final class SimulationRun: Sendable {
         simulation.hasCopies = call.flag("copies")
         simulation.hasReturningDisks = call.flag("disks")
         simulation.hasLiars = call.flag("liars")
+        simulation.hasLists = call.flag("lists")
         simulation.stopsAtFailure = call.flag("first")
         simulation.kept = call.numbers("kept")?.map { UInt64($0) } ?? []
         self.simulation = simulation

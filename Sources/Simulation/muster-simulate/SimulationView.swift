@@ -13,7 +13,11 @@ struct SimulationView {
     let stories: [UInt64: [String]]
 
     var value: ResultValue {
-        .object([
+        // The tables of events, refusals, judges and situations are about Raft groups.
+        func ofRaft(_ table: ResultValue) -> ResultValue {
+            kinds.contains("lists") ? .array([]) : table
+        }
+        return .object([
             "schedules": .number(Int64(summary.schedules)),
             "steps": .number(Int64(summary.steps)),
             "decisions": .number(Int64(summary.decisions)),
@@ -24,18 +28,20 @@ struct SimulationView {
             "failures": .array(summary.failures.map(failure)),
             "stories": .array(summary.failures.flatMap(describe).map { .text($0) }),
             "faults": Self.counts(summary.coverage.faults),
-            "events": Self.counts(
-                summary.coverage.events, of: WorldReach.events, WorldReach.eventsOutside),
-            "refusals": Self.counts(
-                summary.coverage.refusals, of: WorldReach.refusals, WorldReach.refusalsOutside),
+            "events": ofRaft(
+                Self.counts(
+                    summary.coverage.events, of: WorldReach.events, WorldReach.eventsOutside)),
+            "refusals": ofRaft(
+                Self.counts(
+                    summary.coverage.refusals, of: WorldReach.refusals, WorldReach.refusalsOutside)),
             "branches": Self.counts(summary.coverage.branches),
             "snapshots": .number(Int64(summary.coverage.snapshots)),
             "stops": .number(Int64(summary.coverage.stops)),
             "commands": Self.counts(summary.coverage.commands),
             "persons": Self.counts(summary.coverage.persons),
-            "judges": .array(JudgeTally.Subject.allCases.map(cases)),
+            "judges": ofRaft(.array(JudgeTally.Subject.allCases.map(cases))),
             "excuses": .array(JudgeTally.Subject.allCases.flatMap(excuses)),
-            "met": .array(met),
+            "met": ofRaft(.array(met)),
             "pairs": .number(Int64(summary.coverage.pairs.count)),
             "fingerprint": .text(String(summary.fingerprint, radix: 16)),
         ])
@@ -57,7 +63,7 @@ struct SimulationView {
             "", "seed \(outcome.seed): \(outcome.failure ?? "")",
             "  again: \(again(outcome))",
             "  commit: \(commit)",
-            "  options: \(outcome.options.told)",
+            "  options: \(outcome.parameters)",
         ] + Self.shortened(stories[outcome.seed] ?? []).map { "  " + $0 }
     }
 
@@ -75,7 +81,7 @@ struct SimulationView {
             "seed": .id(Int64(outcome.seed)),
             "why": .text(String((outcome.failure ?? "").prefix(600))),
             "faults": .array(outcome.story.prefix(40).map { .text($0) }),
-            "options": .text(outcome.options.told),
+            "options": .text(outcome.parameters),
             "story": .array((stories[outcome.seed] ?? []).map { .text($0) }),
             "commit": .text(commit),
             "again": .text(again(outcome)),

@@ -27,6 +27,7 @@ struct Simulator {
             summary: found.summary,
             kinds: [
                 "calm", "rough", "placed", "bad-nodes", "weak", "stops", "copies", "disks", "liars",
+                "lists",
             ]
             .filter {
                 call.flag($0)

@@ -53,3 +53,24 @@ size_t csimdjson_find(const void *bytes, size_t count, const char *pointer, size
     // The value does not include the white space after it.
     return found.find_last_not_of(" \t\r\n") + 1;
 }
+
+bool csimdjson_find_each(
+    const void *bytes, size_t count, const char *list, const char *pointer, size_t *ranges,
+    size_t elements) {
+    simdjson::padded_string text(static_cast<const char *>(bytes), count);
+    simdjson::ondemand::parser parser;
+    simdjson::ondemand::document document;
+    simdjson::ondemand::array array;
+    if (parser.iterate(text).get(document) || document.at_pointer(list).get(array)) return false;
+    size_t index = 0;
+    for (auto element : array) {
+        if (index == elements) return false;
+        simdjson::ondemand::object object;
+        std::string_view found;
+        bool exists = !element.at_pointer(pointer).get(object) && !object.raw_json().get(found);
+        ranges[2 * index] = exists ? found.data() - text.data() : 0;
+        ranges[2 * index + 1] = exists ? found.find_last_not_of(" \t\r\n") + 1 : 0;
+        index++;
+    }
+    return index == elements;
+}

@@ -25,7 +25,7 @@ enum ComponentSamples {
         var reader = JournalReader()
         let header = JournalHeader(log: Identifier(high: 0, low: 1), partitions: 1)
         try reader.take(header: header.bytes, of: 0)
-        reader.take(state, headOffset: Offset(1), from: Offset(2))
+        reader.take(AnyCluster(state), headOffset: Offset(1), from: Offset(2))
         reader.skip(to: Offset(2), of: 0)
         return reader
     }

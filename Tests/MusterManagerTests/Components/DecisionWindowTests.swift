@@ -36,8 +36,8 @@ struct DecisionWindowTests {
 
     @Test mutating func `a state ahead that lacks the decisions in flight is a violation`() {
         var ahead = ComponentSamples.state
-        #expect(window.violations(confirmed: ComponentSamples.state, ahead: ahead) != [])
+        #expect(window.violations(confirmed: ComponentSamples.state.head, ahead: ahead.head) != [])
         ahead.head = Head(sequence: SequenceNumber(2), hash: ComponentSamples.hash(2))
-        #expect(window.violations(confirmed: ComponentSamples.state, ahead: ahead) == [])
+        #expect(window.violations(confirmed: ComponentSamples.state.head, ahead: ahead.head) == [])
     }
 }

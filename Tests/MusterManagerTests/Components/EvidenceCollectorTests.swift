@@ -1,4 +1,4 @@
-import MusterManager
+import MusterJournal
 import MusterModel
 import Testing
 

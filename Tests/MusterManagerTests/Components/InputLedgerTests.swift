@@ -3,7 +3,7 @@ import MusterModel
 import Testing
 
 struct InputLedgerTests {
-    private var ledger = InputLedger(startingAt: ComponentSamples.requests(upTo: 7))
+    private var ledger = InputLedger<Input>(startingAt: ComponentSamples.requests(upTo: 7))
 
     /// Inputs 7 and 8 are considered, and input 9 is queued.
     init() {
@@ -14,10 +14,10 @@ struct InputLedgerTests {
         ledger.enqueue(makeEntry(at: 9))
     }
 
-    private func makeEntry(at offset: UInt64) -> InputLedger.Entry {
+    private func makeEntry(at offset: UInt64) -> InputLedger<Input>.Entry {
         let input = Input(
             cluster: ComponentSamples.cluster, source: .manager, content: .wake(.liveness))
-        return InputLedger.Entry(
+        return InputLedger<Input>.Entry(
             position: ComponentSamples.request(at: offset), appended: .zero, input: input, event: []
         )
     }

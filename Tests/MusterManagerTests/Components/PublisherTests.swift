@@ -5,13 +5,14 @@ import MusterWire
 import Testing
 
 struct PublisherTests {
-    private var publisher = Publisher()
+    private var publisher = Publisher<AnyMachine>()
     private var effects = LoopEffectBuffer()
     private let record = NewRecord(TopicPartition(.commands, 0), key: nil, value: [7])
     private let outage = LogError.unavailable(log: "test", reason: "no leader")
 
-    private func context(at now: Duration) -> Publisher.Context {
-        Publisher.Context(clusters: [], owned: SortedMap(), checkpoints: SortedMap(), now: now)
+    private func context(at now: Duration) -> Publisher<AnyMachine>.Context {
+        Publisher<AnyMachine>.Context(
+            clusters: [], pipelines: [], owned: SortedMap(), checkpoints: SortedMap(), now: now)
     }
 
     @Test mutating func `a failed command is published again after a pause`() {

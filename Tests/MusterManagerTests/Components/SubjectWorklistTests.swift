@@ -3,7 +3,7 @@ import MusterModel
 import Testing
 
 struct SubjectWorklistTests {
-    private var worklist = SubjectWorklist([.liveness, .placement])
+    private var worklist = SubjectWorklist<Subject, Event>([.liveness, .placement])
 
     @Test mutating func `a subject without a decision is skipped until the state changes`() {
         #expect(worklist.takeDecidingSubject(at: 0) == .liveness)

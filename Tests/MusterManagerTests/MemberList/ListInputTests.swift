@@ -1,3 +1,4 @@
+import MusterList
 import MusterLog
 import MusterModel
 import MusterTesting
@@ -64,12 +65,12 @@ import Testing
             try world.announcements() == ["addMember n1 1", "addMember n2 2", "removeMember n2 3"])
         #expect(world.manager.records(.commands).count == 3)
         try await world.wait(10)
-        #expect(world.state.memberList?.announcements == [])
+        #expect(world.list?.announcements == [])
     }
 
     @Test
     func
-        `a Raft report suspends changes, and a Raft cluster takes neither this policy nor short events`()
+        `a newcomer with Raft groups is refused, and a Raft cluster takes neither this policy nor short events`()
         async throws
     {
         var world = try await ListWorld(members: ["a", "b"])
@@ -80,12 +81,12 @@ import Testing
         let fleet = SmallFleet(
             log: try world.manager.log.memoryLog(), cluster: "orders", partitions: 1)
         try await world.send(.nodeUp, "c")
-        world.append(try #require(fleet.announcements.last))
+        world.append(try #require(fleet.announcements.first))
         try await world.send(.synced, "c")
         try await world.send(.nodeDown, "b")
         try await world.wait(600)
-        #expect(try await world.ask(.remove(node: "b".node)) == .raftReported)
-        #expect(world.members == ["a", "b"])
+        #expect(world.refusal(of: try #require(fleet.names.first).text) == .otherKind)
+        #expect(world.members == ["a", "c"])
 
         #expect(try await world.ask(.configure(patch)) == nil)
         for content in fleet.announcements { world.append(content) }

@@ -1,5 +1,6 @@
 import MusterCore
 import MusterJournal
+import MusterList
 import MusterLog
 import MusterManager
 import MusterModel
@@ -14,6 +15,11 @@ struct ListWorld {
 
     var manager = SingleManager()
     private var messageCount = 0
+
+    /// Nobody has configured the cluster.
+    static var unconfigured: ListWorld { ListWorld(manager: SingleManager()) }
+
+    private init(manager: SingleManager) { self.manager = manager }
 
     init(members: [String] = [], _ change: (inout PolicyPatch) -> Void = { _ in }) async throws {
         var patch = PolicyPatch.choosingMemberList
@@ -79,7 +85,10 @@ struct ListWorld {
 
     mutating func settle() async throws {
         try await manager.settle()
-        #expect(state.checkInvariants() == [])
+        guard let list else { return #expect(state.checkInvariants() == []) }
+        let accepted = list.answers.filter { $0.outcome == .accepted }.map(\.request)
+        #expect(list.isConsistent)
+        #expect(Set(accepted) == Set(list.nodes.all.flatMap(\.requests)), "a join answers each")
     }
 
     // MARK: What follows
@@ -120,6 +129,8 @@ struct ListWorld {
         }
     }
 
+    var list: MemberList? { manager.loop?.reader.fold(of: Self.cluster)?.list }
+
     /// The topic `members` after its compaction.
     func views() throws -> [MemberRecord] {
         let reader = CloudEventReader()
@@ -132,17 +143,20 @@ struct ListWorld {
     /// Replays the journal from its first record, and decides everything again.
     func verify() throws {
         var reader = JournalReader()
-        reader.withEvents = true
+        reader.decoding.withEvents = true
         let inputs = InputReader()
         for record in manager.records(.journal) {
+            var observer = JournalReader.Observer()
+            observer.before = { before, decision in
+                #expect(
+                    DecisionCheck(decision, on: before, at: record.position, inputs).findings
+                        .isEmpty)
+            }
             _ = try record.value?.withUnsafeBytes { bytes in
-                try reader.read(bytes, at: record.position.offset, of: 0) { before, decision in
-                    #expect(
-                        DecisionCheck(decision, on: before, at: record.position, inputs).findings
-                            .isEmpty)
-                }
+                try reader.read(bytes, at: record.position.offset, of: 0, observer: observer)
             }
         }
+        #expect(reader.fold(of: Self.cluster)?.list == list)
         #expect(reader.state(of: Self.cluster) == state)
     }
 }

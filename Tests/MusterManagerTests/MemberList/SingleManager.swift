@@ -17,6 +17,7 @@ struct SingleManager {
     var appendsUntilKill: Int?
     /// Appends to this topic fail.
     var failingTopic: Topic?
+    var clustersMax = ManagerSettings.clustersPerLogMax
     private(set) var startCount: UInt64 = 0
     private var reads: [TopicPartition: Offset] = [:]
     private var answers: [LoopInput] = []
@@ -55,7 +56,7 @@ struct SingleManager {
         let projection = try await ProjectionLoader().load(log.memoryLog())
         var settings = ManagerSettings(
             identity: ManagerIdentity(id: Identifier(high: 1, low: startCount), version: "t"))
-        settings.snapshotEvery = 8
+        (settings.snapshotEvery, settings.clustersMax) = (8, clustersMax)
         settings.processPauseMin = .seconds(1_000_000)
         // A real manager learns the time from the record that announces it.
         loop = ManagerLoop(

@@ -2,6 +2,7 @@ import MusterFindings
 import MusterLog
 import MusterModel
 import MusterState
+import MusterTesting
 import MusterWire
 import Testing
 
@@ -189,15 +190,28 @@ enum Incident {
             .cluster(
                 fault: [unreportedDeletion, "wait 30s; policy join=listed"],
                 says: "publish group-deleted", remedy: ["deny n1 g2"])
-        case .listSuspended:
-            .cluster(
-                "policy membership=events; up n1", fault: ["found g1 n1; wait 5s"], nodes: ["n1"],
-                says: "`muster adopt`", remedy: ["silence n1; request adopt"])
+        case .listSuspended: memberWithRaftGroup
         case .noServer:
             .cluster(
                 "policy join=listed", fault: ["up n1; wait 10s"], says: "Start the first server",
                 remedy: ["policy listed=n1; found g1 n1"])
         }
+    }
+
+    private static var memberWithRaftGroup: Incident {
+        let node = NodeID(unchecked: "n1")
+        let group = NodeGroup(
+            group: GroupID(unchecked: "g1"), capabilities: Capabilities(), applied: nil)
+        let ofRaft = NodeUp.voter(NodeIdentity(node), boot: .unknown, groups: [group])
+        let adoption = Request(
+            id: RequestID(unchecked: "r1"), principal: Principal(unchecked: "ann"), reason: "",
+            validFor: .seconds(60), onlyAt: nil, overrides: [], action: .adopt(node: nil))
+        return .cluster(
+            "away",
+            fault: [
+                .inList(.fact(.lifecycle(LifecycleEvent(.nodeUp, of: node)))),
+                .inList(.fact(.nodeUp(ofRaft))),
+            ], nodes: ["n1"], says: "`muster adopt`", remedy: [.inList(.request(adoption))])
     }
 
     /// A problem that the agent of n3 reports until somebody has followed its advice.

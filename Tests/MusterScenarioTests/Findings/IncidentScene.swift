@@ -1,5 +1,7 @@
 import MusterCore
 import MusterFindings
+import MusterJournal
+import MusterList
 import MusterModel
 import MusterState
 import MusterTesting
@@ -57,6 +59,19 @@ struct IncidentStep: ExpressibleByStringInterpolation {
         perform = { scene in
             _ = try scene.runner.run(script.split(separator: "; ").joined(separator: "\n"))
             #expect(scene.world.problems == [])
+        }
+    }
+
+    /// The rules of a list decide the input. Scripts have only those of Raft.
+    static func inList(_ content: Input.Content) -> Self {
+        Self { scene in
+            var cluster = AnyCluster(scene.world.state)
+            let input = Input(cluster: cluster.id, source: .dryRun, content: content)
+            let decision = try #require(
+                cluster.decisionOfList(
+                    on: input, given: ListEvidence(), at: scene.world.now, allowsShortDelay: false))
+            cluster.evolve(decision, hash: cluster.head.hash)
+            scene.runner.world.state = cluster.described
         }
     }
 

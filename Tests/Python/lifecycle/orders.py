@@ -15,7 +15,8 @@ class Orders(Muster):
 
     def __enter__(self):
         super().__enter__()
-        self.run("configure", "--membership", "events", *self.policy)
+        if self.policy:
+            self.run("configure", *self.policy)
         return self
 
     def publish(self, kind: str, node: str, *more: str) -> None:

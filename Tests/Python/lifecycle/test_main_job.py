@@ -52,8 +52,8 @@ def test_kcat_publishes_as_the_guide_shows(kafka):
         check_story(orders)
         read = subprocess.check_output(["kcat", "-C", "-b", kafka, "-t", f"{orders.prefix}.commands", "-e", "-q"], timeout=PATIENCE)
         records = [json.loads(each) for each in read.splitlines()]
-        assert [each["executor"]["node"] for each in records] == ["n1", "n2", "n2", "n2"]
-        assert all({"command", "group", "store", "notAfter", "attempt"} <= each.keys() for each in records)
+        assert [each["node"] for each in records] == ["n1", "n2", "n2", "n2"]
+        assert not any({"group", "store", "executor", "notAfter"} & each.keys() for each in records)
         read = subprocess.check_output(["kcat", "-C", "-b", kafka, "-t", f"{orders.prefix}.members", "-e", "-q"], timeout=PATIENCE)
         founder = next(each for each in map(json.loads, read.splitlines()) if each["node"] == "n1")
         for shown, real in zip(map(json.loads, GUIDE.block("json").splitlines()), (records[1], founder), strict=True):

@@ -107,15 +107,31 @@ def test_a_backtest_finds_the_removal_that_a_shorter_delay_would_have_made():
         assert [each["node"] for each in orders.ask("backtest", "--policy", f"{orders.folder}/policy.yaml")["removals"]] == ["n2"]
 
 
-def test_a_cluster_without_groups_tells_of_the_option():
+def test_the_first_node_decides_the_kind_and_a_node_of_the_other_kind_is_told_why():
     with Muster() as muster:
-        up = ["publish", "node-up", "--cluster", "orders", "--node", "n1"]
-        assert "--membership events" in muster.run(*up, check=False).stderr
-        muster.run(*up, "--store", DISK)
-        assert "--membership events" in finding(muster, "noServer")["cause"]
-        muster.run("configure", "--membership", "events", "--cluster", "orders")
-        muster.run(*up)
-        muster.wait("orders", "node/n1=member")
+        of_raft = ["--store", DISK, "--group-on", "id=g1"]
+        muster.run("publish", "node-up", "--cluster", "web", "--node", "n1", "--no-data")
+        muster.run("publish", "node-up", "--cluster", "kv", "--node", "n1", *of_raft)
+        muster.wait("kv", "node/n1=up")
+        assert "kv is a Raft cluster" in muster.run("publish", "node-up", "--cluster", "kv", "--node", "n2", check=False).stderr
+
+        muster.run("publish", "node-up", "--cluster", "web", "--node", "r1", *of_raft)
+        muster.run("publish", "node-up", "--cluster", "web", "--node", "n2")
+        muster.wait("web", "node/n1=member", "node/n2=member")
+        assert "r1 states Raft groups" in finding(muster, "nodeOutside")["cause"]
+
+
+def test_the_json_of_the_topics_has_the_fields_of_the_records():
+    with Orders() as orders:
+        orders.publish("node-up", "n1", "--address", "n1:80", "--zone", "west")
+        orders.publish("node-up", "n2")
+        orders.published(2)
+        copy = orders.ask("topics", "commands")["commands"][1]
+        assert {"cluster": "orders", "action": "syncGroup", "node": "n2", "source": "n1", "address": "n1:80"}.items() <= copy.items()
+        orders.publish("synced", "n2", "--command", copy["command"])
+        orders.published(3)
+        assert {"cluster": "orders", "node": "n1", "seq": "1", "membership": "member", "liveness": "up", "memberSince": "1", "version": "1",
+                "synced": True, "role": "voter", "zone": "west"}.items() <= orders.ask("topics", "members")["nodes"][0].items()
 
 
 def test_over_https_a_node_speaks_for_itself_and_an_observer_only_about_up_and_down():
@@ -166,3 +182,19 @@ def test_the_console_and_the_metrics_show_the_list():
                 assert [(row["node"], row["cause"]) for row in rows] == [("n1", "founder"), ("n2", "policy")]
         with urllib.request.urlopen(f"http://{address}/metrics", timeout=PATIENCE) as metrics:
             assert 'muster_cluster_removals{cluster="orders"} 1' in metrics.read().decode()
+
+
+def test_a_node_that_names_an_engine_is_of_the_other_kind():
+    with Orders() as orders:
+        orders.join("n1")
+        orders.publish("node-up", "r1", "--store", DISK, "--start", "1", "--engine", "etcd")
+        orders.wait("orders", "node/r1=up")
+        assert "r1 states Raft" in finding(orders, "nodeOutside")["cause"]
+
+
+def test_configure_tells_a_list_what_it_has_set_and_what_it_ignores():
+    with Orders() as orders:
+        first = orders.run("configure", "--sync", "none").stdout
+        assert "the cluster is a list of members\nsync: none (by default copy)\n" in first and "joinPolicy" not in first
+        second = orders.run("configure", "--voters-min", "5").stdout
+        assert "votersMin is a setting of Raft clusters, and a list ignores it" in second and "already" not in second

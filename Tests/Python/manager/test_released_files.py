@@ -62,7 +62,7 @@ class BackupTests(FrozenCase):
     def audit(log: ServedLog, *options: object) -> dict:
         """The heads of the clusters, and what is wrong with the journal. One of the frozen logs has a damaged record."""
         found = json.loads(log.muster("verify", *(options or ["--journal-only"]), "-o", "json", code=None).stdout)
-        return {"clusters": found["clusters"], "findings": [(each["kind"], each["seq"]) for each in found["findings"]]}
+        return {"clusters": found["clusters"], "findings": sorted((each["kind"], each["seq"]) for each in found["findings"])}
 
 
 class AccessTests(FrozenCase):

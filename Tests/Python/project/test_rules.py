@@ -27,7 +27,8 @@ class File:
         self.path, self.text = path, text
         self.name = path.rsplit("/", 1)[-1]
         self.is_swift, self.is_test = path.endswith(".swift"), path.startswith("Tests/")
-        self.module = path.split("/")[2] if re.match("Sources/[^/]+/[^/]+/", path) else None
+        found = re.match("Sources/(?:Raft/(?:Rules|Agents)|[^/]+)/([^/]+)/", path)
+        self.module = found[1] if found else None
         self.lines = text.splitlines()
 
     @functools.cached_property
@@ -63,10 +64,23 @@ def tree():
 
 
 @functools.cache
+def targets():
+    return json.loads(subprocess.run(["swift", "package", "dump-package"], cwd=ROOT, capture_output=True, text=True, check=True).stdout)["targets"]
+
+
+@functools.cache
 def dependencies():
     """The allowed imports of each target, from Package.swift."""
-    package = json.loads(subprocess.run(["swift", "package", "dump-package"], cwd=ROOT, capture_output=True, text=True, check=True).stdout)
-    return {target["name"]: {each["byName"][0] for each in target["dependencies"] if "byName" in each} for target in package["targets"]}
+    direct = {target["name"]: {each["byName"][0] for each in target["dependencies"] if "byName" in each} for target in targets()}
+    exported = {file.module: set(re.findall(r"import (\w+)", "\n".join(file.code))) for file in tree() if file.name == "Exports.swift"}
+    return {name: used.union(*(exported.get(each, ()) for each in used)) for name, used in direct.items()}
+
+
+@functools.cache
+def requirements():
+    """The names of the functions that the protocols of the sources ask for."""
+    bodies = (body for file in tree() if file.module for body in re.findall(r"(?ms)^package protocol .*?^}", "\n".join(file.code)))
+    return {name for body in bodies for name in re.findall(r"\bfunc (\w+)", body)}
 
 
 # Each rule returns pairs of a line number and a text.
@@ -77,7 +91,7 @@ def imports(file):
         found = re.match(rf"(?:\w+ |@\w+ )*import (?:(?:{TYPES}|func|var|let) )?(\w+)", line)
         if found and (found[1] == "Foundation" or re.match("Muster|C[A-Z]", found[1]) and found[1] not in allowed):
             yield number, f"imports {found[1]}, which Package.swift does not name for {file.module}"
-        if found and re.match("public import|@_exported", line):
+        if found and re.match("public import|@_exported", line) and file.name != "Exports.swift":
             yield number, "public signatures have types of their own module only"
 
 
@@ -108,7 +122,7 @@ def undocumented(file):
         if kind == "protocol":
             protocol = indentation
         is_offered = re.search("package|public", modifiers) and (kind in ("func", "subscript") or kind in TYPES.split("|"))
-        if not is_asked and (not is_offered or name in ASKED):
+        if not is_asked and (not is_offered or name in ASKED or name in requirements()):
             continue
         above = index - 1
         while above >= 0 and file.lines[above].lstrip().startswith("@"):
@@ -126,17 +140,18 @@ HURRY = re.compile(r"""\b(timeout|seconds)=\d{1,2}\b(?![ ]\*)|\.(wait|join|setti
     |"--timeout", "\d+s\"|(?<!\.)\bwait_for\(.*,[ ]\d+\)$""", re.X)
 UNCHECKED_LIMITS = {"console_figures.py"}
 # Files that may use pointers: the backends of the log, the JSON reader, and code for C libraries.
-MEMORY = re.compile(r"""Sources/\w+/(MusterSQLite|MusterKafka|MusterRuntime|MusterCurl|MusterWire/(JSON|Inputs)|MusterHTTP/Server|MusterAgent/Net|MusterLog|MusterJournal|MusterBackup/File
-    |MusterKraft/Connection|MusterRabbit/Erlang|MusterConsole|MusterTesting/ClosedPort|MusterCommandLine/(Shell|Configuration/YAMLReader)|MusterAgent/Journal/LocalFile
-    |MusterWire/(State/(Checkpoint|Snapshot)|Journal/Journal(Envelope|Header|Record))\.swift|MusterModel/(DeliberateBug|Values/CopyOnWrite)
+MEMORY = re.compile(r"""Sources/(\w+|Raft/Agents)/(MusterSQLite|MusterKafka|MusterRuntime|MusterCurl|MusterFormat/(JSON|CloudEvents)|MusterWire/Inputs|MusterChain|MusterHTTP/Server|MusterAgent/Net|MusterLog|MusterJournal|MusterBackup/File
+    |MusterKraft/Connection|MusterRabbit/Erlang|MusterConsole|MusterTesting/ClosedPort|MusterCommandLine/(Shell|Configuration/YAMLReader)|MusterDisk/LocalFile
+    |MusterFormat/Records/(Checkpoint|DecisionError|Journal(Envelope|Header))\.swift|MusterWire/Journal/JournalRecord|MusterListMessages/Journal/ListBatch
+    |MusterListMachine/MemberList\+Managed|MusterRaftMachine/ClusterState\+Managed|MusterDeliberateBugs|MusterModel/Values/CopyOnWrite
     |muster/Running/CompanionProgram|MusterGateway/Gzip|MusterFleet/Story/StoryObserver)|Benchmarks/|Tests/|Package""", re.X)
 PRINTERS = re.compile(r"Sources/\w+/(muster/|muster-simulate/|MusterCommandLine/Shell/|MusterDemoCommand/StoryStage)"
                       r"|Tests/|examples/|Benchmarks/muster-benchmarks/|scripts/")
 UNCHECKED = r"@unchecked Sendable|nonisolated\(unsafe\)|Unmanaged\.passRetained"
 # The core translates old forms. The model has their types and codes, and the wire their fields.
-OLD_FORMS = re.compile(r"Sources/(Domain|Rules)/(Muster\w+/OldForms/|MusterModel/Refusals/Refusal(\+StoredReason)?\.swift)")
+OLD_FORMS = re.compile(r"Sources/Raft/(Rules/)?(Muster\w+/OldForms/|MusterModel/Refusals/Refusal(\+StoredReason)?\.swift)")
 # The modules that set these fields, or assess them.
-RAW_FIELDS = re.compile(r"Sources/Rules/Muster(State|Liveness|MemberList)/")
+RAW_FIELDS = re.compile(r"Sources/Raft/Rules/Muster(State|Liveness)/")
 PLACE = re.compile(r'(?<![\w}.])/(home(?!/op\b)|root|Users|work)/|"/tmp/')
 
 # The rule, the files to which it applies, the function that finds violations, and a file that violates it.
@@ -145,14 +160,14 @@ RULES = [
      ("Sources/Logs/MusterLog/Sample.swift", "internal import MusterManager\n")),
     ("a file is named after a type",
      lambda file: file.is_swift and file.name not in ("main.swift", "Package.swift", "XCTMain.swift", "Numbers.swift", "Report.swift",
-                                                      "WireForm+Lists.swift", "WireWord+Core.swift", "TemporaryDirectory.swift",
+                                                      "WireForm+Lists.swift", "WireWord+Model.swift", "Exports.swift", "TemporaryDirectory.swift",
                                                       "JSONReading.swift", "WireSamples.swift", "WireSamples+State.swift"), misnamed,
      ("Sources/Logs/MusterLog/Sample.swift", "struct Other {}\n")),
     ("what a module offers is documented", lambda file: file.module and file.is_swift, undocumented,
      ("Sources/Logs/MusterLog/Sample.swift", "package struct Sample {}\n")),
     ("pointers stay in few places", lambda file: file.is_swift and not MEMORY.match(file.path),
      lambda file: file.matches(r"\bUnsafe\w*(Pointer|Buffer)|withUnsafe|\bunsafe\b|unsafe(Bit|Down)[cC]ast|\bUnmanaged\b|@unchecked"),
-     ("Sources/Manager/MusterManager/Sample.swift", "let sample: UnsafeRawPointer\n")),
+     ("Sources/Clusters/MusterManager/Sample.swift", "let sample: UnsafeRawPointer\n")),
     ("what the compiler cannot check has a comment", lambda file: file.is_swift and not file.is_test,
      lambda file: [found for found in file.matches(UNCHECKED) if not file.comments_above(found[0], 4)],
      ("Sources/Logs/MusterSQLite/Sample.swift", "final class Sample: @unchecked Sendable {}\n")),
@@ -175,17 +190,20 @@ RULES = [
      lambda file: file.matches(r"timeLimit\(\.minutes\((?:\d|[12]\d)\)"), ("Tests/SampleTests/Sample.swift", "@Suite(.timeLimit(.minutes(5))) struct Sample {}\n")),
     ("a test's name is a sentence", lambda file: file.is_swift and file.is_test,
      lambda file: file.matches(r"@Test.*\bfunc [^`]|@Suite.*\bclass\b"), ("Tests/SampleTests/Sample.swift", "@Test func works() {}\n")),
-    ("the core has no hashed collection, floating point, clock or task", lambda file: file.module == "MusterModel" or file.path.startswith("Sources/Rules/"),
+    ("the rules of a list have no floating point, clock or task", lambda file: file.module == "MusterList",
+     lambda file: file.matches(r"\b(Double|Float|async|await|ContinuousClock|SuspendingClock|random|Task)\b"),
+     ("Sources/Core/MusterList/Sample.swift", "let x = ContinuousClock.now\n")),
+    ("the rules of Raft have no hashed collection, floating point, clock or task", lambda file: file.module in ("MusterValues", "MusterModel") or file.path.startswith("Sources/Raft/Rules/"),
      lambda file: file.matches(r"\b(Dictionary|Set|Double|Float|async|await|ContinuousClock|SuspendingClock|random|Task)\b"
-                               r"|\[[A-Z][A-Za-z.]*: |\[:\]"), ("Sources/Rules/MusterCore/Sample.swift", "var x: [NodeID: Int]\n")),
+                               r"|\[[A-Z][A-Za-z.]*: |\[:\]"), ("Sources/Raft/Rules/MusterCore/Sample.swift", "var x: [NodeID: Int]\n")),
     ("old forms are named only in their folders",
      lambda file: file.path.startswith("Sources/") and not OLD_FORMS.match(file.path),
      lambda file: file.matches(r"[rR]ollingBack|sagaResumed|seatsDerived|isCancelledRemoval|copyStalled|(?<![\w)\]])\.backlog|Refusal\.backlog"),
-     ("Sources/Rules/MusterCore/Sample.swift", "let x = Refusal(.backlog)\n")),
+     ("Sources/Raft/Rules/MusterCore/Sample.swift", "let x = Refusal(.backlog)\n")),
     ("rules ask the assessment of a node, and not its raw fields",
-     lambda file: file.path.startswith("Sources/Rules/") and not RAW_FIELDS.match(file.path),
+     lambda file: file.path.startswith("Sources/Raft/Rules/") and not RAW_FIELDS.match(file.path),
      lambda file: file.matches(r"(?<!up)(?<=[\w?])\.(regressed|blank)\b|\.liveness [!=]= \.(up|down)|\(where: \\\.code\.meansServerFailure"),
-     ("Sources/Rules/MusterCore/Sample.swift", "let x = nodeState.regressed\n")),
+     ("Sources/Raft/Rules/MusterCore/Sample.swift", "let x = nodeState.regressed\n")),
     ("nothing is left to do later", lambda file: file.name != "test_rules.py",
      lambda file: [(number, line) for number, line in enumerate(file.lines, 1) if re.search(r"\b(TODO|FIXME|XXX)\b", line)],
      ("scripts/sample", "# FIXME\n")),
@@ -204,6 +222,13 @@ class RulesTests(unittest.TestCase):
                 self.assertTrue(files, "the rule looks at no file")
                 found = [f"{file.path}:{number}: {text}" for file in files for number, text in findings(file)]
                 self.assertFalse(found, f"the rule is that {name}:\n" + "\n".join(found))
+
+    def test_the_core_and_the_logs_depend_on_nothing_of_raft(self):
+        paths = {target["name"]: target.get("path") or "" for target in targets()}
+        below = {name for name, path in paths.items() if path.startswith(("Sources/Core/", "Sources/Logs/", "Sources/Support/"))}
+        self.assertLessEqual({"MusterList", "MusterListMessages", "MusterChain", "MusterManagerCore", "MusterMember"}, below)
+        self.assertTrue(paths["MusterModel"].startswith("Sources/Raft/"))
+        self.assertEqual({name: dependencies()[name] - below for name in below if dependencies()[name] - below}, {})
 
     def test_a_rule_finds_what_breaks_it(self):
         for name, applies, findings, sample in RULES:
@@ -295,12 +320,12 @@ class PagesTests(unittest.TestCase):
             while new:
                 found |= new
                 new = {need for module in new for need in links.get(module, ())} - found
-            self.assertIn("MusterWire", found)
+            self.assertIn("MusterFormat", found)
             self.assertNotIn("MusterState", found, name)
 
     def test_every_kind_of_event_can_be_read_and_so_is_counted_by_the_simulator(self):
-        code = "".join(path.read_text() for path in (ROOT / "Sources/Domain/MusterModel/Decisions").glob("*.swift"))
-        wire = "".join(path.read_text() for path in (ROOT / "Sources/Domain/MusterWire/Journal").glob("*.swift"))
+        code = "".join(path.read_text() for path in (ROOT / "Sources/Raft/MusterModel/Decisions").glob("*.swift"))
+        wire = "".join(path.read_text() for path in (ROOT / "Sources/Raft/MusterWire/Journal").glob("*.swift"))
         kinds = 0
         for name, body in re.findall(r"(?ms)^package enum (\w+Event): .*?{(.*?)^}", code):
             cases = set(re.findall(r"(?m)^    (?:indirect )?case (\w+)", body))

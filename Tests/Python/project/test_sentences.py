@@ -11,7 +11,7 @@ pytestmark = [pytest.mark.step("sentences", "ci"), pytest.mark.unbuilt]
 JARGON = re.compile(r"(?<![-`_/.\"\w])(store|boot|sagas?|seats?|floor|tombstoned|damped|standalone|appended|configuration \\)(?![-`/=\w])")
 INTERPOLATION = re.compile(r"(?<=\\)\((?:[^()]|\([^()]*\))*\)")
 # Schemas, statements of SQL and the checks of invariants are for programmers. The glossary explains the words.
-TECHNICAL = re.compile(r".*/(MusterWire/|MusterSimulation/|LeaseRows|LogSchema|AsideFolder|\w+Invariants)")
+TECHNICAL = re.compile(r".*/(MusterWire/|MusterListMessages/|MusterSimulation/|LeaseRows|LogSchema|AsideFolder|\w+Invariants)")
 # The word is the name of a JSON value or a key here, a verb, or a term of RabbitMQ.
 OTHER_MEANINGS = re.compile(r"the mode; standalone|disk \(store\)|--member: store|agents store |metadata store")
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tests that `muster simulate` finds each deliberate bug in Sources/Domain/MusterModel/DeliberateBug.swift.
+"""Tests that `muster simulate` finds each deliberate bug in Sources/Support/MusterDeliberateBugs/DeliberateBug.swift.
 
 The schedule that finds a bug must succeed without it.
 
@@ -44,7 +44,7 @@ def main() -> None:
     if len(sys.argv) < 2:
         sys.exit(__doc__)
     scratch = pathlib.Path(sys.argv[1]).resolve()
-    declared = re.findall(r"(?m)^    case (\w+)$", (ROOT / "Sources/Domain/MusterModel/DeliberateBug.swift").read_text())
+    declared = re.findall(r"(?m)^    case (\w+)$", (ROOT / "Sources/Support/MusterDeliberateBugs/DeliberateBug.swift").read_text())
     subprocess.run(["swift", "build", "-c", "release", "--scratch-path", scratch, "--product", "muster-simulate",
                     "-Xswiftc", "-DMUSTER_DELIBERATE_BUGS"], cwd=ROOT, check=True)
     missed = []

@@ -14,6 +14,7 @@ def test_schedules_that_have_shown_a_fault_pass(muster, modes):
 
 
 @pytest.mark.step("schedules", "simulation")
-@pytest.mark.parametrize(("modes", "count"), [("", 150), ("--copies", 16), ("--stops", 40), ("--liars", 16), ("--disks", 16)])
+@pytest.mark.parametrize(("modes", "count"), [("", 150), ("--copies", 16), ("--stops", 40), ("--liars", 16), ("--disks", 16),
+                                              ("--lists", 100)])
 def test_further_schedules_pass(muster, seed, modes, count):
     succeed(muster, "simulate", *modes.split(), "--seed", seed, "--schedules", count, "--jobs", 2)

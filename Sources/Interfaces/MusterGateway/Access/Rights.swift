@@ -37,7 +37,7 @@ extension Grant: Rights {
         else { return false }
         if record.position.partition.topic == .members { return true }
         let subject = record.headers.first { $0.name.elementsEqual("ce_subject".utf8) }?.value
-        return subject == MemberRecord.key(cluster, NodeID(unchecked: owner.name.text))
+        return subject == MemberKey.bytes(cluster, NodeID(unchecked: owner.name.text))
     }
 
     /// Only valid inputs pass.

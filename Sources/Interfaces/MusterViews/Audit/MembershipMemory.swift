@@ -136,8 +136,9 @@ struct MembershipMemory {
         }
     }
 
-    private mutating func note(_ event: ListEvent, by author: RequestAuthor?, _ hints: inout Hints)
-    {
+    private mutating func note(
+        _ event: DescribedListEvent, by author: RequestAuthor?, _ hints: inout Hints
+    ) {
         switch event {
         case .wentDown(let node, let reason): lastWords[node] = reason
         case .joinRequested(let node, _): plans[node] = Plan(arrival: Motive(.request, by: author))

@@ -359,7 +359,7 @@ extension FindingCode {
         case .listSuspended:
             FindingGuide(
                 meaning:
-                    "The members follow from events, but Muster cannot trust its list: the log was restored from a backup, or a node reports a Raft group.",
+                    "The members follow from events, but Muster cannot trust its list: the log was restored from a backup, or a member reports a Raft group.",
                 risk: "the list of members does not change by itself",
                 action:
                     "Follow the steps in the finding. `muster adopt --cluster NAME` then confirms the list."
@@ -369,7 +369,7 @@ extension FindingCode {
                 meaning: "Agents run, but no server has formed the cluster yet.",
                 risk: "the cluster serves no clients",
                 action:
-                    "Start the first server by hand. Muster never founds a Raft group. For a service without Raft, run `muster configure --membership events --cluster NAME`."
+                    "Start the first server by hand. Muster never founds a Raft group. A service without Raft needs no agent: it publishes `nodeUp` in a cluster of its own."
             )
         }
     }

@@ -2,7 +2,7 @@ internal import MusterModel
 
 /// The events of a list of members in words, and the rules behind them.
 enum ListSentences {
-    static func sentence(_ event: ListEvent) -> String {
+    static func sentence(_ event: DescribedListEvent) -> String {
         switch event {
         case .noted: "a repetition of this event will have no effect"
         case .ignored(let node, let kind, let why):
@@ -85,7 +85,7 @@ enum ListSentences {
         command.version.map { " (version \($0))" } ?? ""
     }
 
-    private static func words(_ why: ListEvent.IgnoreReason) -> String {
+    private static func words(_ why: IgnoreReason) -> String {
         switch why {
         case .unknownNode: "the node has not been reported as up"
         case .otherProcess:
@@ -96,7 +96,7 @@ enum ListSentences {
         }
     }
 
-    private static func words(_ why: ListEvent.CancelReason) -> String {
+    private static func words(_ why: CopyEnd) -> String {
         switch why {
         case .sourceGone: "its source is down, removed or without the data"
         case .targetGone: "the node is down or leaves"
@@ -106,7 +106,7 @@ enum ListSentences {
         }
     }
 
-    private static func words(_ how: ListEvent.Loss) -> String {
+    private static func words(_ how: DataLoss) -> String {
         switch how {
         case .otherDisk: "it has another disk"
         case .blank: "its disk is blank"

@@ -115,7 +115,9 @@ struct ListWords {
     private func refusedJoin(_ refusal: Refusal) -> Wording {
         let addition = Request.Action.add(node: node, role: .voter, groups: .all, wipe: nil)
         let steps =
-            if refusal.code != .ownData {
+            if refusal.code == .otherKind {
+                [step("start \(node) with the name of another cluster. Then", .forget(node: node))]
+            } else if refusal.code != .ownData {
                 [step("if \(node) should take part", addition)]
             } else if context.state.nodes[node]?.listing.departure != nil {
                 [step("that data is from before its removal. To overwrite it", addition)]

@@ -68,7 +68,7 @@ package struct CauseView {
         }
     }
 
-    private static func words(_ cause: Decision.ManagerCause, of decision: Decision) -> String {
+    private static func words(_ cause: ManagerCause, of decision: Decision) -> String {
         switch cause {
         case .unreadable(let position, _):
             "no decision about the input at \(position) was possible; the input is in quarantine"

@@ -16,7 +16,7 @@ package struct LogRow: ResultObject {
 
     /// The kinds of event in the journal, the changes to the journal itself, and those of the membership.
     package static let events =
-        Event.cases.all + Decision.ManagerCause.cases.all
+        Event.cases.all + ManagerCause.cases.all
         + MemberTransition.Kind.allCases.map(\.rawValue)
 
     private init(

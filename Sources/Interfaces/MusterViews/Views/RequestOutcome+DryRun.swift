@@ -93,6 +93,7 @@ extension RequestOutcome {
     private static func decide(
         _ request: Request, _ state: ClusterState, _ evidence: Evidence, at moment: Timestamp
     ) -> [Event] {
+        if let events = state.dryRunInList([request], at: moment) { return events }
         let input = Input(
             cluster: state.id, source: .dryRun, content: .request(request),
             correlation: request.id.text)

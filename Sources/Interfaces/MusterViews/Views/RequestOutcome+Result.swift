@@ -49,7 +49,17 @@ extension RequestOutcome {
             of: namesCluster ? cluster : nil)
     }
 
-    private var already: String { isIdle ? ", it was so already" : "" }
+    private var already: String { isIdle && ignored.isEmpty ? ", it was so already" : "" }
+
+    /// The settings of Raft that the request has given to a list.
+    private var ignored: [String] {
+        guard refusal == nil, let policy, policy.membership == .events,
+            case .configure(let patch) = request.action, !isDry
+        else { return [] }
+        return PolicyMembers.changes(from: policy, to: patch.applied(to: policy)).map {
+            "\($0.name) is a setting of Raft clusters, and a list ignores it"
+        }
+    }
 
     private var took: String {
         guard let at, let appended, at > appended else { return "" }
@@ -79,7 +89,9 @@ extension RequestOutcome {
         },
         .init("rule", "the rule that led to the refusal", .lines) { $0.rule },
         .init("steps", "the current steps of an unfinished change", .table(nil)) { $0.steps },
-        .init("events", "the events of the decision, also for --dry-run", .lines) { $0.decided },
+        .init("events", "the events of the decision, also for --dry-run", .lines) {
+            $0.decided + $0.ignored
+        },
         .init("moves", "the first 64 moves of replicas, for --dry-run", .lines) { outcome in
             (outcome.forecast?.listed ?? []).map {
                 Messages.sentence(.move(.started($0.group, $0.move, proofs: [])))
@@ -173,9 +185,13 @@ extension RequestOutcome {
             guard case .cluster(.policyConfigured(let new)) = event else {
                 return [Messages.sentence(event)]
             }
-            let changes = PolicyMembers.changes(from: policyBefore ?? Policy(), to: new)
+            let isNewList = policyBefore == nil && new.membership == .events
+            let defaults =
+                isNewList ? PolicyPatch.choosingMemberList.applied(to: Policy()) : Policy()
+            let changes = PolicyMembers.changes(from: policyBefore ?? defaults, to: new)
             let was = policyBefore == nil ? "by default" : "was"
             return [isDry ? "the policy would be set" : Messages.sentence(event)]
+                + (isNewList ? ["the cluster is a list of members"] : [])
                 + changes.map { "\($0.name): \($0.to) (\(was) \($0.from))" }
         }
     }

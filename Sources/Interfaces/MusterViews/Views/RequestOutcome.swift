@@ -173,7 +173,8 @@ package struct RequestOutcome: ResultObject {
             var asked = Advice(request.action, overrides: request.overrides, to: "")
             asked.riskedGroups = request.riskedGroups
             advice = state.advice(
-                on: refusal, refusedRequest: asked, evidence: evidence, at: moment)
+                on: refusal, refusedRequest: asked, evidence: evidence, at: moment,
+                listRules: state.hasMemberList ? { state.dryRunInList($0, at: moment) ?? [] } : nil)
         }
         if let node = request.action.node {
             about = Messages.silence(of: node, state, evidence, at: moment)

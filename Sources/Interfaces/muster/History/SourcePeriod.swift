@@ -1,5 +1,6 @@
 import MusterBackup
 import MusterCommandLine
+import MusterJournal
 import MusterLog
 import MusterModel
 import MusterRuntime
@@ -32,13 +33,13 @@ struct SourcePeriod {
     }
 
     private static func newestDecision(in log: any EventLog) async throws -> Timestamp {
-        let reader = JournalRecordReader()
+        let json = JSONReader()
         var newest = Timestamp.zero
         for (place, range) in try await log.ranges(of: [.journal]) {
             for offset in (range.lowerBound.value..<range.upperBound.value).reversed() {
                 let value = try await log.readOne(Position(place, Offset(offset)))?.value
                 // A header or a damaged record has no time.
-                guard let decision = try? reader.decision(of: value ?? []) else { continue }
+                guard let decision = try? Decision.all(in: value ?? [], json).last else { continue }
                 newest = max(newest, decision.at)
                 break
             }

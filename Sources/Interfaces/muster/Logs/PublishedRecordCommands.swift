@@ -61,7 +61,11 @@ private struct PublishedCommand: ResultObject {
             $0.record.command.version
         },
         .init("id", "the command's id", title: "command") { $0.record.id },
-        .init("group", "the group to change", .wide) { $0.record.command.group },
+        .init("command", "the same, as the record calls it", .hidden) { $0.record.id },
+        .init("cluster", "the cluster", .hidden) { $0.record.cluster },
+        .init("group", "the Raft group to change", .wide) { row -> GroupID? in
+            row.record.command.executor.statedStore == nil ? nil : row.record.command.group
+        },
         .init("address", "the address of the source, or of the added node", .wide) {
             $0.record.command.address.unlessEmpty
         },
@@ -82,5 +86,15 @@ private struct PublishedNode: ResultObject {
         .init("version", "the version of that list when the record was written") {
             $0.record.version
         },
+        .init(
+            "memberSince", "the version that has added the member, which orders the members", .wide
+        ) { $0.record.memberSince },
+        .init("seq", "the decision after which the record was written", .wide) {
+            $0.record.sequence
+        },
+        .init("role", "the role of the node", .wide) { $0.record.role },
+        .init("zone", "its failure domain", .wide) { $0.record.zone.unlessEmpty },
+        .init("liveness", "the status, as the record calls it", .hidden) { $0.record.liveness },
+        .init("cluster", "the cluster", .hidden) { $0.record.cluster },
     ])
 }

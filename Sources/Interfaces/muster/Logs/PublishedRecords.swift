@@ -25,7 +25,7 @@ struct PublishedRecords {
         let reader = CloudEventReader()
         var newest: [NodeID: MemberRecord] = [:]
         try await read(.members) { stored in
-            guard let node = MemberRecord.node(ofKey: stored.key ?? [], in: cluster) else { return }
+            guard let node = MemberKey.node(of: stored.key ?? [], in: cluster) else { return }
             if stored.value == nil { newest[node] = nil }
             // Agents skip an unreadable record too.
             guard

@@ -7,11 +7,13 @@ import MusterWire
 
 /// The message of a `publish` command, for each kind of cluster.
 ///
-/// The full form fills in defaults, such as `blank: false`. They would mislead a cluster whose members follow from
-/// events, so that gets the short form, with only what the options say.
+/// The full form fills in defaults, such as `blank: false`. They would mislead a list of members, so that
+/// gets the short form, with only what the options say. So does a cluster that has no node yet, unless an option
+/// of Raft is given: its first `nodeUp` decides its kind.
 struct MessageForms {
     private let full: Result<InputMessage.Content, any Error>
     private let short: InputMessage.Content?
+    private let statesRaft: Bool
     /// The form to check before the log is opened.
     let longest: InputMessage.Content
 
@@ -28,23 +30,31 @@ struct MessageForms {
         longest = try (try? fullForm.get()) ?? shortForm ?? fullForm.get()
         self.full = fullForm
         self.short = shortForm
+        statesRaft = ["boot", "groups-version", "group"].contains { Self.isGiven($0, call) }
     }
 
     func content(for cluster: ClusterID, _ names: ClusterNames, _ log: any EventLog) async throws
         -> InputMessage.Content
     {
         guard let short else { return longest }
-        switch names.hasMemberList(cluster) {
-        case true?: return short
-        case nil: return try await Self.showsMemberList(cluster, log) ? short : longest
-        case false?:
+        let kind =
+            if let known = names.kind(of: cluster) { known } else {
+                try await Self.kindShown(of: cluster, log)
+            }
+        switch kind {
+        case .list: return short
+        case .open:
+            let isNodeUp =
+                if case .fact(.lifecycle(let event)) = short { event.kind == .nodeUp } else {
+                    false
+                }
+            return isNodeUp && !statesRaft ? short : longest
+        case .raft:
             do {
                 return try full.get()
             } catch let error as CommandError {
-                let option = CommandText(
-                    "configure", options: ["--membership", "events"], of: cluster
-                ).description
-                let hint: EscapedText = "for a service without Raft, first run `\(option)`"
+                let hint: EscapedText =
+                    "\(cluster.text) is a Raft cluster; a service without Raft needs a cluster of its own"
                 throw CommandError(
                     error.exitCode, error.message,
                     advice: error.advice.map { $0 + "; " + hint } ?? hint)
@@ -53,15 +63,14 @@ struct MessageForms {
     }
 
     /// A node may not read the journal, but usually the topic `members`.
-    private static func showsMemberList(_ cluster: ClusterID, _ log: any EventLog) async throws
-        -> Bool
+    private static func kindShown(of cluster: ClusterID, _ log: any EventLog) async throws
+        -> ClusterNames.Kind
     {
         do {
-            return try await PublishedRecords(log: log, cluster: cluster).members().contains {
-                $0.version != nil
-            }
+            let nodes = try await PublishedRecords(log: log, cluster: cluster).members()
+            return nodes.isEmpty ? .open : nodes.contains { $0.version != nil } ? .list : .raft
         } catch LogError.permission {
-            return false
+            return .open
         }
     }
 
@@ -75,6 +84,7 @@ struct MessageForms {
             switch kind {
             case .nodeUp:
                 event.blank = try PublishCommands.blank(call)
+                event.keepsData = call.flag("no-data") ? false : nil
                 event.role = isGiven("role", call) ? PublishCommands.role(call) : nil
                 (event.address, event.zone) = (call.text("address"), call.text("zone"))
             case .nodeDown, .nodeLeaving: event.reason = call.text("reason") ?? ""

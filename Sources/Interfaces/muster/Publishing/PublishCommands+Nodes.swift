@@ -11,6 +11,8 @@ extension PublishCommands {
 
     private static let up = fact(
         "node-up", "report that a process of a node has started",
+        discussion:
+            "The first node decides the kind of its cluster. Without an option of Raft, such as --group-on, it founds a list of members.",
         example: ("--group-on id=g1", "report that n1 has started with one group"),
         options: [
             boot, role,
@@ -18,6 +20,10 @@ extension PublishCommands {
             CommandOption(
                 flag: "has-data",
                 summary: "the disk contains data, which no copy may overwrite without a request"),
+            CommandOption(
+                flag: "no-data",
+                summary:
+                    "the node never keeps data; as the first node, it gives its list --sync none"),
             CommandOption(
                 "engine", value: "ID", .text,
                 "the cluster id of the engine, from the data on the disk"),
@@ -47,17 +53,20 @@ extension PublishCommands {
         if isBlank && hasData {
             throw CommandError.usage("--blank and --has-data contradict each other")
         }
+        if hasData && call.flag("no-data") {
+            throw CommandError.usage("--no-data and --has-data contradict each other")
+        }
         return isBlank || hasData ? isBlank : nil
     }
 
     private static let down = fact(
-        "node-down", "report that a node is down, in a cluster whose members follow from events",
+        "node-down", "report that a node is down, in a list of members",
         discussion: "A member is removed after the removal delay, unless it is up again.",
         example: ("-m \"no ping\"", "report that n1 is down"), options: [reason],
         short: MessageForms.lifecycle(.nodeDown)
     ) { _ in
         throw CommandError.usage(
-            "the members of this cluster do not follow from events",
+            "this cluster is no list of members",
             advice: "a Raft cluster takes node-stopping and node-reported-down")
     }
 

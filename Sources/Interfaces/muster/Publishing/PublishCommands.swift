@@ -67,7 +67,7 @@ enum PublishCommands {
                     id: id, type: message.type, cluster: cluster, position: position,
                     appended: appended))
             if case .fact(.nodeStopping(let identity)) = content,
-                names.hasMemberList(cluster) != true
+                names.kind(of: cluster) != .list
             {
                 try await advise(onStopOf: identity.node, in: cluster, at: appended, call, log)
             }

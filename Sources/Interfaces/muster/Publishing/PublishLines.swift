@@ -138,10 +138,8 @@ enum PublishLines {
                     sentence: "the name \(name.text) begins or ends with a space",
                     pointer: "/data/cluster")
             }
-            if let objection = incoming.errorUnlessMemberList,
-                names?.hasMemberList(cluster) == false
-            {
-                throw objection
+            if let objection = incoming.objectionOfRaft, names?.kind(of: cluster) == .raft {
+                throw objection.error
             }
             // The size limit includes the key.
             _ = try inputs.read(

@@ -65,13 +65,13 @@ struct Backlog {
     ) -> Bool {
         // Unreadable inputs wait until they are quarantined.
         guard let incoming = try? inputs.read(record),
-            let state = query.projection.reader.state(of: incoming.message.cluster)
+            let state = query.projection.reader.fold(of: incoming.message.cluster)
         else { return true }
         guard let input = incoming.input(at: record.position, appended: record.appended) else {
             return false
         }
-        let events = state.decide(input, evidence: Evidence(), at: max(record.appended, state.at))
-        return !events.isEmpty
+        if record.position.offset < state.next[record.position.partition] ?? .zero { return false }
+        return !state.decideUnheard(input, at: max(record.appended, state.at)).events.isEmpty
     }
 
     func problems(now: Timestamp) -> [Problem] {

@@ -104,7 +104,7 @@ enum RebaseCommand {
 
     /// Creates a decision of this command. It has a cause but no events.
     static func decision(
-        _ call: Invocation, _ cause: Decision.ManagerCause, at moment: Timestamp
+        _ call: Invocation, _ cause: ManagerCause, at moment: Timestamp
     ) throws -> Decision {
         Decision(
             at: moment, cause: .manager(cause), considered: [], evidence: nil,

@@ -89,8 +89,8 @@ enum DevCommand {
     ) async throws {
         let live = Mutex<ClusterState?>(nil)
         var options = ManagerOptions()
-        options.onProjection = { projection in
-            let state = projection.state(of: DevStory.cluster)
+        options.onStates = { fold in
+            let state = (fold(DevStory.cluster) as? AnyCluster)?.described
             live.withLock { $0 = state }
         }
         let stage = try await StoryStage(call, url: url, options: options)

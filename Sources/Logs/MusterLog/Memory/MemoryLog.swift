@@ -1,5 +1,5 @@
 import Dispatch
-package import MusterModel
+package import MusterValues
 import Synchronization
 
 /// A log in memory. Each object represents one user of a `MemoryStore`.

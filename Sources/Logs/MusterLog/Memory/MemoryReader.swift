@@ -1,5 +1,5 @@
-import MusterModel
 import MusterRuntime
+import MusterValues
 import Synchronization
 
 /// Reads a `MemoryStore`. Copies its records into batches.

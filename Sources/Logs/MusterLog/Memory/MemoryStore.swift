@@ -1,6 +1,6 @@
 import Dispatch
-package import MusterModel
 import MusterRuntime
+package import MusterValues
 import Synchronization
 
 /// The contents of a log in memory. Several `MemoryLog` objects can share it; each represents one

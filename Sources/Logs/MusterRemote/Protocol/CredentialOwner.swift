@@ -1,5 +1,5 @@
-package import MusterModel
-package import MusterWire
+package import MusterFormat
+package import MusterValues
 
 /// Who has a credential.
 package struct CredentialOwner: Hashable, Sendable, CustomStringConvertible {

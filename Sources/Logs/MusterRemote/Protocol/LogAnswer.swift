@@ -1,6 +1,6 @@
+package import MusterFormat
 package import MusterLog
-package import MusterModel
-package import MusterWire
+package import MusterValues
 
 /// The answer of a log to a `LogQuestion`. Each operation fills its own fields.
 package struct LogAnswer: Sendable {

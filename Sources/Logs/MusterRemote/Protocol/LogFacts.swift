@@ -1,5 +1,5 @@
-package import MusterModel
-package import MusterWire
+package import MusterFormat
+package import MusterValues
 
 /// What every client may know about a log.
 package struct LogFacts: Hashable, Sendable {

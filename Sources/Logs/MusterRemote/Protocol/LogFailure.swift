@@ -1,6 +1,6 @@
+package import MusterFormat
 package import MusterLog
-import MusterModel
-package import MusterWire
+import MusterValues
 
 /// An error of a log, as its server tells it to a client.
 ///

@@ -1,6 +1,6 @@
+package import MusterFormat
 package import MusterLog
-package import MusterModel
-package import MusterWire
+package import MusterValues
 
 /// What a client asks the server of a log: the body of `POST /log/v1/OPERATION`.
 ///

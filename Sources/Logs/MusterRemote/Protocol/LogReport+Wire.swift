@@ -1,6 +1,6 @@
+package import MusterFormat
 package import MusterLog
-import MusterModel
-package import MusterWire
+import MusterValues
 
 extension LogReport: WireObject {
     package static var zero: Self { Self(topics: [], findings: []) }

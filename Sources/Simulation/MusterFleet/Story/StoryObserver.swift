@@ -73,7 +73,7 @@ package final class StoryObserver: Sendable {
         reader.assign(journal, from: try await log.range(of: journal).lowerBound)
         reader.assign(heartbeats, from: try await log.range(of: heartbeats).upperBound)
         var fold = JournalReader()
-        fold.withEvents = tellsFacts
+        fold.decoding.withEvents = tellsFacts
         let inputs = InputReader()
         while !Task.isCancelled {
             for batch in try await reader.next(max: 512, waitingUpTo: .milliseconds(500)) {
@@ -98,7 +98,9 @@ package final class StoryObserver: Sendable {
                 record.value, at: record.position.offset, of: partition),
             fold.clusters[accepted.index].state.id == cluster
         else { return }
-        let (state, decision) = (fold.clusters[accepted.index].state, accepted.decision)
+        let (state, decision) = (
+            fold.clusters[accepted.index].state, accepted.decisions[0].decision.described
+        )
         // A cause that cannot be read has no line. The decision is told nevertheless.
         if tellsFacts, case .input(let position, let appended, let event) = decision.cause,
             let cause = try? inputs.read(position.partition.topic, causeEvent: event),

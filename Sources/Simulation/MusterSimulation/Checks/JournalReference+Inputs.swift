@@ -158,7 +158,7 @@ extension JournalReference {
         let all = log.records[place] ?? []
         var reader = JournalReader()
         try reader.take(header: all[0].value ?? [], of: home)
-        reader.take(snapshot.state, headOffset: headOffset, from: end)
+        reader.take(AnyCluster(snapshot.state), headOffset: headOffset, from: end)
         for offset in voidOffsets where offset < end {
             _ = try reader.read(all[Int(offset.value)].value, at: offset, of: home)
         }

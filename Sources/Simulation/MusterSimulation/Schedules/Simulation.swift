@@ -25,6 +25,8 @@ package struct Simulation: Sendable {
     package var hasReturningDisks = false
     /// Whether an outsider and a member report nonsense.
     package var hasLiars = false
+    /// Whether the clusters are member lists. No other mode applies then.
+    package var hasLists = false
     /// Whether the run ends at the first failure.
     package var stopsAtFailure = false
     /// An additional condition for each schedule.
@@ -55,8 +57,11 @@ package struct Simulation: Sendable {
         package var coverage: WorldCoverage
         /// What is wrong; nil if nothing is.
         package var failure: String?
-        /// The parameters of the schedule and the faults that were applied.
+        /// The parameters of the schedule and the faults that were applied. For lists, only the
+        /// faults apply.
         package var options: ScheduleOptions
+        /// The parameters in words.
+        package var parameters: String
         package var story: [String]
     }
 
@@ -109,6 +114,7 @@ package struct Simulation: Sendable {
         _ seed: UInt64, only: [Int]? = nil, trace: ((String) -> Void)? = nil,
         narrator: ((String) -> Void)? = nil
     ) async -> Outcome {
+        if hasLists { return await runLists(seed, only: only, trace: trace, narrator: narrator) }
         var world = World(seed: seed) {
             if isRough { $0.makeRough(seed) }
             if isPlaced || hasBadNodes || hasStops && seed % 4 == 0 { $0.makePlaced(seed) }
@@ -135,6 +141,7 @@ package struct Simulation: Sendable {
             voids: world.reference.voids, fingerprint: world.state.head.hash.words.0,
             simulated: world.now - World.dawn,
             coverage: world.coverage, failure: failure, options: world.options,
+            parameters: world.options.told,
             story: world.story)
     }
 

@@ -213,23 +213,11 @@ extension World {
         _ ask: UInt64, _ partition: Int32, since: Timestamp?, _ lookBack: Duration
     ) -> TakeoverOffsets {
         let numbers = (0..<log.width).filter { $0 % Self.partitions == partition }
-        let kept = [Topic.events, .requests, .heartbeats].flatMap { topic in
-            numbers.map { number in
-                let place = TopicPartition(topic, number)
-                return (partition: place, range: Offset.zero..<log.end(of: place))
-            }
+        let inputs = [Topic.events, .requests, .heartbeats].flatMap { topic in
+            numbers.map { TopicPartition(topic, $0) }
         }
-        var heartbeats = SortedMap<TopicPartition, Offset>()
-        var heardFrom: Timestamp?
-        for (place, _) in kept where place.topic == .heartbeats {
-            guard let all = log.records[place], let newest = all.last else { continue }
-            let moment = min(since ?? newest.appended, newest.appended + .zero - lookBack)
-            heartbeats[place] = all.first { $0.appended >= moment }?.position.offset
-            heardFrom = max(heardFrom ?? moment, moment)
-        }
-        return TakeoverOffsets(
-            ask: ask, partition: partition, kept: kept, heartbeats: heartbeats,
-            heardFrom: heardFrom, journalEnd: log.end(of: TopicPartition(.journal, partition)))
+        return log.takeoverOffsets(
+            ask: ask, of: partition, inputs: inputs, since: since, lookBack: lookBack)
     }
 
     // MARK: Landing

@@ -48,7 +48,7 @@ package struct World {
     /// Whether the clock of the log ever went back.
     var hasLogClockGoneBack = false
     package internal(set) var step = 0
-    var queue = WorldQueue()
+    var queue = EventQueue<WorldEvent>()
     var log: SimulatedLog
     var reference: JournalReference
     /// The reader of the other cluster, if there is one.

@@ -1,6 +1,7 @@
 #ifndef C_SIMDJSON_H
 #define C_SIMDJSON_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -46,6 +47,13 @@ size_t csimdjson_minify(const void *_Nonnull bytes, size_t count, void *_Nonnull
 size_t csimdjson_find(
     const void *_Nonnull bytes, size_t count, const char *_Nonnull pointer,
     size_t *_Nonnull start);
+
+/// The same for the object that `pointer` selects in each element of the array `list`, in one pass.
+/// `ranges` gets a position and a length for each element; the length is 0 if there is no such object.
+/// Returns false unless the array has this number of elements.
+bool csimdjson_find_each(
+    const void *_Nonnull bytes, size_t count, const char *_Nonnull list, const char *_Nonnull pointer,
+    size_t *_Nonnull ranges, size_t elements);
 
 #ifdef __cplusplus
 }

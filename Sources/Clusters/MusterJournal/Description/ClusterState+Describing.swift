@@ -1,0 +1,126 @@
+import MusterList
+package import MusterModel
+import MusterWire
+
+// Commands, the console and the metrics read every cluster as a `ClusterState`. For a list, that state is
+// only a copy of the list's values: no event is applied to it, and no rule decides on it.
+
+extension ClusterState {
+    init(describing list: MemberList) {
+        self.init(id: list.id, genesis: list.head.hash)
+        for node in list.nodes.sorted() { _ = nodes.append(node.name, NodeState(describing: node)) }
+        describeControls(of: list)
+        describeProgress(of: list)
+    }
+
+    /// Copies what a decision may have changed.
+    mutating func describe(_ list: MemberList, after decision: ListDecision) {
+        if decision.cause.aboutManager != nil { return self = ClusterState(describing: list) }
+        var (previous, hasChangedControls) = (NodeID?.none, false)
+        for event in decision.events {
+            guard case .node(let name, _) = event else {
+                hasChangedControls = true
+                continue
+            }
+            if name != previous { nodes[name] = list.nodes[name].map(NodeState.init(describing:)) }
+            previous = name
+        }
+        if hasChangedControls { describeControls(of: list) }
+        describeProgress(of: list)
+    }
+
+    /// What only requests and the events of the whole list change.
+    private mutating func describeControls(of list: MemberList) {
+        policy = Policy(describing: list.policy)
+        (pauses, trail) = (list.pauses, list.trail)
+        (restoredAt, gapHandled) = (list.restoredAt, list.gapHandled)
+        blind = list.blind.map { Blind(since: $0.since, why: $0.why) }
+        requests = list.answers.map { answer in
+            switch answer.outcome {
+            case .accepted: RequestRecord(id: answer.request, outcome: .accepted)
+            case .rejected(let why):
+                RequestRecord(id: answer.request, outcome: .rejected(Refusal(describing: why)))
+            case .completed: RequestRecord(id: answer.request, outcome: .completed)
+            case .failed(let why):
+                RequestRecord(id: answer.request, outcome: .failed(Refusal(describing: why)))
+            }
+        }
+    }
+
+    private mutating func describeProgress(of list: MemberList) {
+        (head, at, next) = (list.head, list.at, list.next)
+        (membershipVersion, forgotten) = (list.version, list.forgotten)
+        proposals = list.proposals.open.map {
+            Proposal(
+                id: $0.id, rule: $0.automation.rule, node: $0.node,
+                action: $0.automation.action(on: $0.node),
+                since: $0.since, withheld: $0.withheld.map(Refusal.init(describing:)))
+        }
+        proposalsPast = list.proposals.ended.map {
+            Proposal.Past(id: $0.id, why: Refusal(describing: $0.why))
+        }
+        var description = ListDescription()
+        description.origin = list.origin.map { .init(sameAs: $0, otherwise: .empty) }
+        (description.awaitsConfirmation, description.outageEnd) = (
+            list.awaitsConfirmation, list.outageEnd
+        )
+        description.raftReport = list.groupReport.map { .init(node: $0.node, at: $0.at) }
+        (description.hasOutage, description.memberCount) = (list.hasOutage, list.index.memberCount)
+        memberList = description
+    }
+
+    /// The heartbeat as it enters the evidence of a reader; nil if it does not count in this cluster.
+    package func admitting(_ heartbeat: Heartbeat) -> Heartbeat? {
+        guard hasMemberList else { return heartbeat.isShort ? nil : heartbeat }
+        let stated = heartbeat.identity
+        guard let known = nodes[stated.node]?.identity else { return nil }
+        var profile = ListedNode.Profile()
+        (profile.store, profile.start) = (known.statedStore, known.statedStart)
+        if StatedProcess(store: stated.statedStore, start: stated.statedStart, of: profile)
+            .isOtherProcess
+        {
+            return nil
+        }
+        return Heartbeat(identity: known, boot: .unknown, copies: heartbeat.copies)
+    }
+}
+
+extension NodeState {
+    fileprivate init(describing node: ListedNode) {
+        self.init(node.profile.announcement(of: node.name), at: node.started)
+        (liveness, livenessSince) = (
+            Liveness(sameAs: node.liveness, otherwise: .down), node.livenessSince
+        )
+        (seenUp, leaving, isAdmitted) = (node.seenUp, node.isLeaving, node.isMember)
+        (staysByRequest, trail) = (node.staysByRequest, node.trail)
+        (ordinaryHolds, endedHolds) = (node.holds, node.endedHolds)
+        refused = node.refusal.map(Refusal.init(describing:))
+        if let since = node.leavingSince {
+            onsets = NodeOnsets()
+            onsets?.leaving = since
+        }
+        if let deadline = node.removal {
+            removal = PendingRemoval(
+                store: identity.store, since: deadline.since, due: deadline.due)
+            removal?.blocked = deadline.blocked.map(Refusal.init(describing:))
+        }
+        listing = Listing(describing: node)
+    }
+}
+
+extension Listing {
+    fileprivate init(describing node: ListedNode) {
+        self.init()
+        (memberSince, isSynced, isExcluded) = (node.memberSince, node.isSynced, node.isExcluded)
+        (failure, requests) = (node.failure, node.requests)
+        copy = node.copy.map { open in
+            let command = Command(describing: .syncGroup(open.order), of: node.name, at: open.since)
+            return IssuedCommand(id: open.id, command: command, issued: open.since)
+        }
+        departure = node.departure.map {
+            Tombstone(
+                node: node.name, reason: .init(sameAs: $0.why, otherwise: .request), at: $0.at,
+                stopped: false)
+        }
+    }
+}

@@ -1,0 +1,326 @@
+package import MusterLog
+package import MusterModel
+internal import MusterWire
+
+/// Audits a journal: whether it is complete, in order and unchanged.
+///
+/// It receives the records of each partition in order and collects findings. It checks every chain
+/// from the header of its partition, checks that each cluster is in its own partition, decides
+/// every recorded input again, and verifies that no available input was skipped. It continues after
+/// a finding with the recorded state, so that each problem is reported once. Void records are
+/// normal; they are counted and explained.
+package struct JournalAudit {
+    /// A position in the chain of a cluster and the hash of its record, both noted outside of the
+    /// log.
+    package struct Expectation: Hashable, Sendable {
+        package var cluster: ClusterID
+        package var head: Head
+
+        package init(cluster: ClusterID, head: Head) {
+            self.cluster = cluster
+            self.head = head
+        }
+    }
+
+    package private(set) var reader = JournalReader()
+    package private(set) var findings: [AuditFinding] = []
+    /// The number of findings. `findings` contains only the first ones.
+    package private(set) var findingCount = 0
+    /// The first void records of each kind.
+    package private(set) var voids: [VoidKind: [Position]] = [:]
+    package private(set) var voidCounts: [VoidKind: UInt64] = [:]
+    package private(set) var recordCount: UInt64 = 0
+    /// How many accepted decisions were decided again.
+    package private(set) var decidedCount: UInt64 = 0
+    /// The journal partitions that are read; nil: all. Nothing follows from the absence of the
+    /// others.
+    package var partitions: Set<Int32>?
+    /// Nil if the input topics are not checked.
+    private var inputs: InputCheck?
+    private let messages = InputReader()
+    private var trails: [ClusterID: ChainTrail] = [:]
+    private var expectations: [ClusterID: [SequenceNumber: Hash]] = [:]
+    private var misplaced: Set<ClusterID> = []
+
+    /// How many findings are kept.
+    private static let findingsMax = 1000
+    /// How many void records of each kind are kept.
+    private static let voidsMax = 20
+
+    /// - Parameter expectations: records that must be in the chains.
+    package init(expectations: [Expectation] = []) {
+        (reader.decoding.withEvents, reader.decoding.isForPeople) = (true, false)
+        for each in expectations {
+            self.expectations[each.cluster, default: [:]][each.head.sequence] = each.head.hash
+        }
+    }
+
+    /// Also checks the input topics. `ingest` receives their records in the order of append times.
+    ///
+    /// - Parameters:
+    ///   - kept: the available offsets of each input partition.
+    ///   - passed: up to where the newest checkpoints cover the inputs.
+    ///   - compacted: the partitions from which a compaction may have deleted any input.
+    ///   - leftOut: the partitions that are not read.
+    package mutating func checkInputs(
+        kept: SortedMap<TopicPartition, Range<Offset>>, passed: SortedMap<TopicPartition, Offset>,
+        compacted: Set<TopicPartition> = [], leftOut: [TopicPartition] = []
+    ) {
+        inputs = InputCheck(kept: kept, passed: passed, compacted: compacted, leftOut: leftOut)
+    }
+
+    /// The results for the inputs; nil if they were not checked.
+    package var inputCounts: InputCounts? { inputs?.counts }
+
+    // MARK: Reading
+
+    /// The next record of an input topic.
+    package mutating func ingest(_ batch: RecordBatch, _ index: Int) {
+        if inputs == nil { return }
+        let view = batch[index]
+        let position = Position(batch.partition, view.offset)
+        // Unreadable inputs are in quarantine and lead to no decision.
+        guard let incoming = try? messages.read(batch, index),
+            let input = incoming.input(at: position, appended: view.appended)
+        else {
+            inputs?.offerUnreadable()
+            return
+        }
+        let event = view.value.map { incoming.event.structuredForm(value: $0) } ?? []
+        let passed = reader.index(of: input.cluster).flatMap {
+            reader.clusters[$0].fold.next[position.partition]
+        }
+        inputs?.offer(
+            input, event: event, at: position, appended: view.appended,
+            isPassed: passed.map { position.offset < $0 } ?? false)
+    }
+
+    private func head(of cluster: ClusterID) -> Head? {
+        reader.index(of: cluster).map { reader.clusters[$0].fold.head }
+    }
+
+    /// The next record of a journal partition.
+    package mutating func read(_ view: RecordView, of partition: Int32) {
+        recordCount += 1
+        let position = Position(TopicPartition(.journal, partition), view.offset)
+        guard let value = view.value else { return void(.noRecord, position) }
+        let envelope = JournalEnvelope(of: value)
+        let hasHeader = reader.headers[partition] != nil
+        if !hasHeader, envelope != nil {
+            findHeaderless(position)
+            return void(.homeless, position)
+        }
+        let before = envelope.flatMap { head(of: $0.cluster) }
+        var problems: [[AuditFinding]] = []
+        do {
+            var inputs = self.inputs
+            self.inputs = nil
+            let messages = messages
+            var observer = JournalReader.Observer()
+            observer.before = { cluster, decision in
+                let check = DecisionCheck(decision, on: cluster, at: position, messages)
+                problems.append(check.findings)
+                inputs?.settle(before: check.decision, on: cluster, at: view.appended)
+            }
+            let reading = Result { () throws(JournalFailure) in
+                try reader.read(view.value, at: view.offset, of: partition, observer: observer)
+            }
+            self.inputs = inputs
+            switch try reading.get() {
+            case .header: if hasHeader { void(.header, position) }
+            case .accepted(let accepted):
+                let cluster = reader.clusters[accepted.index].fold.id
+                for (applied, found) in zip(accepted.decisions, problems) {
+                    accept(applied, of: cluster, position, found)
+                }
+            case .stopped(let cluster, let error):
+                let sequence = before?.sequence.next ?? SequenceNumber(1)
+                find(
+                    AuditFinding(
+                        .unreadable, position, cluster, sequence,
+                        "decision \(sequence) \(error)"))
+            case .void:
+                let hash = SHA256.hash(of: value)
+                examineVoid(envelope, view, hash, position, head: before)
+            }
+        } catch {
+            find(AuditFinding(.header, position, nil, nil, "\(error)"))
+        }
+    }
+
+    private mutating func accept(
+        _ applied: JournalReader.Applied, of cluster: ClusterID, _ position: Position,
+        _ problems: [AuditFinding]
+    ) {
+        decidedCount += 1
+        let accepted = applied.head
+        trails[cluster, default: ChainTrail()].accept(accepted.hash, at: position.offset)
+        for problem in problems { find(problem) }
+        if case .recordsLost? = applied.decision.managerCause,
+            let gap = JournalGap(recordedBy: applied.decision, after: applied.decision.at)
+        {
+            find(AuditFinding(.recordsLost, position, cluster, accepted.sequence, gap.sentence))
+        }
+        guard let wanted = expectations[cluster]?.removeValue(forKey: accepted.sequence),
+            wanted != accepted.hash
+        else { return }
+        find(
+            AuditFinding(
+                .unexpected, position, cluster, accepted.sequence,
+                "decision \(accepted.sequence) has the hash \(accepted.hash), noted was \(wanted)"))
+    }
+
+    // MARK: Void records
+
+    private mutating func examineVoid(
+        _ envelope: JournalEnvelope?, _ view: RecordView, _ hash: Hash, _ position: Position,
+        head: Head?
+    ) {
+        guard let envelope else { return void(.noRecord, position) }
+        let cluster = envelope.cluster
+        if reader.partition(of: cluster) != position.partition.partition {
+            findMisplaced(cluster, position)
+            return void(.homeless, position)
+        }
+        // Records of a stopped cluster are not read.
+        if reader.index(of: cluster).map({ reader.clusters[$0].stopped != nil }) ?? false {
+            return void(.orphan, position)
+        }
+        let (covered, made) = Self.claims(of: view)
+        // Copies have no append times.
+        let (kind, first) = trails[cluster, default: ChainTrail()].examine(
+            envelope, hash, at: position, appended: view.appended > .zero ? view.appended : made,
+            covered: covered, after: head?.sequence ?? SequenceNumber(0))
+        void(kind, position)
+        if kind == .repeated, let first {
+            find(
+                AuditFinding(
+                    .repeated, position, cluster, envelope.sequence,
+                    "decision \(envelope.sequence) stands at offset \(first) and once more here, "
+                        + "where it is void"))
+        }
+    }
+
+    /// Up to where a void decision considered the inputs, and its time; nothing if it cannot be
+    /// read.
+    private static func claims(of view: RecordView) -> (covered: [Position], at: Timestamp) {
+        guard let value = view.value, let decisions = try? Decision.all(in: Array(value)) else {
+            return ([], .zero)
+        }
+        var covered = decisions.flatMap(\.considered)
+        for case .input(let position, _, _) in decisions.map(\.cause) {
+            covered.append(Position(position.partition, position.offset.next))
+        }
+        return (covered, decisions.last?.at ?? .zero)
+    }
+
+    private mutating func void(_ kind: VoidKind, _ position: Position) {
+        if voidCounts[kind, default: 0] < Self.voidsMax {
+            voids[kind, default: []].append(position)
+        }
+        voidCounts[kind, default: 0] += 1
+    }
+
+    private mutating func findMisplaced(_ cluster: ClusterID, _ position: Position) {
+        guard let home = reader.partition(of: cluster), misplaced.insert(cluster).inserted else {
+            return
+        }
+        find(
+            AuditFinding(
+                .misplaced, position, cluster, nil,
+                "cluster \(cluster) belongs in partition \(home); its records are void here"))
+    }
+
+    private mutating func findHeaderless(_ position: Position) {
+        let isKnown = findings.contains {
+            $0.kind == .header && $0.position?.partition == position.partition
+        }
+        if isKnown { return }
+        find(
+            AuditFinding(
+                .header, position, nil, nil,
+                "a decision lies here, and no header before it: the start of the partition is gone "
+                    + "or was changed"))
+    }
+
+    private mutating func find(_ finding: AuditFinding) {
+        findingCount += 1
+        if findings.count < Self.findingsMax { findings.append(finding) }
+    }
+
+    // MARK: The end
+
+    /// Called when everything was read, to add the findings that are only known then.
+    ///
+    /// - Parameter starts: where the input partitions begin now. Retention may have deleted more
+    ///   since `checkInputs`.
+    package mutating func finish(starts: SortedMap<TopicPartition, Offset> = SortedMap()) {
+        let genesis = reader.headers.values.first ?? .zero
+        inputs?.finish(starts: starts) { [reader, partitions] cluster in
+            guard let index = reader.index(of: cluster) else {
+                return Self.isRead(cluster, reader, partitions)
+                    ? AnyCluster(id: cluster, genesis: genesis) : nil
+            }
+            return reader.clusters[index].stopped == nil ? reader.clusters[index].fold : nil
+        }
+        for cluster in reader.sorted where cluster.stopped == nil {
+            guard let offset = cluster.headOffset else { continue }
+            let position = Position(TopicPartition(.journal, cluster.partition), offset)
+            let state = cluster.fold
+            // A journal with another fault was changed.
+            let isFaulty = (findings + (inputs?.findings ?? [])).contains {
+                $0.cluster == state.id && !$0.isHarmless
+            }
+            let cut = trails[state.id]?.cut(state, at: position) { ends in
+                isFaulty || inputs?.wereDecided(upTo: ends, of: state, starts) ?? false
+            }
+            if let cut { find(cut) }
+        }
+        for (cluster, offset) in reader.rootless.sorted(by: { $0.key < $1.key }) {
+            let place = reader.partition(of: cluster).map {
+                Position(TopicPartition(.journal, $0), offset)
+            }
+            find(
+                AuditFinding(
+                    .missing, place, cluster, SequenceNumber(1),
+                    "the first decision of cluster \(cluster) is missing or was changed, or the "
+                        + "header was: the record here extends nothing"))
+        }
+        finishExpectations()
+        for finding in inputs?.findings ?? [] { find(finding) }
+    }
+
+    private static func isRead(
+        _ cluster: ClusterID, _ reader: JournalReader, _ partitions: Set<Int32>?
+    ) -> Bool {
+        guard let partitions, let home = reader.partition(of: cluster) else { return true }
+        return partitions.contains(home)
+    }
+
+    private mutating func finishExpectations() {
+        for cluster in expectations.keys.sorted() {
+            let end = reader.fold(of: cluster)?.head.sequence ?? SequenceNumber(0)
+            let isRead = Self.isRead(cluster, reader, partitions)
+            let isBroken = findings.contains {
+                $0.cluster == cluster
+                    && [.changed, .missing, .reordered, .openEnd].contains($0.kind)
+            }
+            let cause = isBroken ? "it is broken there" : "its end was cut off"
+            for sequence in (expectations[cluster] ?? [:]).keys.sorted() {
+                if !isRead {
+                    find(
+                        AuditFinding(
+                            .unread, nil, cluster, sequence,
+                            "the stored head, decision \(sequence), is not checked: the partition of "
+                                + "its cluster was not read"))
+                    continue
+                }
+                find(
+                    AuditFinding(
+                        .unexpected, nil, cluster, sequence,
+                        "the stored head is decision \(sequence), but the chain ends at \(end): \(cause)"
+                    ))
+            }
+        }
+    }
+}

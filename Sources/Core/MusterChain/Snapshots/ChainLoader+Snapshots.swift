@@ -1,0 +1,254 @@
+package import MusterFormat
+package import MusterLog
+internal import MusterValues
+
+// Each snapshot contains one cluster as of a journal offset. The journal is read from the lowest of
+// these offsets, but not above the offset of the checkpoint, and from the start without a
+// checkpoint. Records of a cluster before its own snapshot are ignored.
+
+extension ChainLoader {
+    typealias Snapshot = StateSnapshot<State>
+
+    func readSnapshots(
+        _ log: any EventLog, _ partitions: [Int32], _ projection: inout Projection
+    ) async throws {
+        var found = Found()
+        for partition in partitions {
+            try await read(TopicPartition(.snapshots, partition), log, into: &found)
+        }
+        var snapshots = SortedMap<Int32, [Snapshot]>()
+        for cluster in found.snapshots.keys.sorted() {
+            guard let snapshot = found.snapshots[cluster],
+                let home = projection.reader.partition(of: cluster)
+            else { continue }
+            snapshots.update(home, default: []) { $0.append(snapshot) }
+        }
+        var forgotten = SortedMap<Int32, [Snapshot]>()
+        for (partition, checkpoint) in found.checkpoints {
+            snapshots.update(partition) {
+                forgotten[partition] = UnchangedSnapshots.advance(&$0, by: checkpoint)
+            }
+        }
+        var journals = SortedMap<Int32, KnownJournal>()
+        for partition in partitions {
+            let place = TopicPartition(.journal, partition)
+            let marks = found.checkpoints.values.compactMap { $0.marks[place] }
+            let heads = (snapshots[partition] ?? []).compactMap(\.head)
+            // Asked after the snapshots were read, which may belong to new records.
+            let range = try await log.range(of: place)
+            let hashes = try await hashes(at: (marks + heads).map(\.offset), of: place, range, log)
+            journals[partition] = KnownJournal(end: range.upperBound, hashes: hashes)
+        }
+        projection.misplacedRecords = found.traces(projection.reader).filter {
+            journals[$0.partition]?.has($0.mark) == false
+        }
+        for checkpoint in found.checkpoints.values {
+            let own = snapshots[checkpoint.partition] ?? []
+            guard isTrue(checkpoint, own, journals) else { continue }
+            projection.checkpoints.append(checkpoint)
+            guard let journal = journals[checkpoint.partition] else { continue }
+            let proved =
+                own.filter { journal.has($0.head) } + (forgotten[checkpoint.partition] ?? [])
+            use(proved, checkpoint, journal.end, &projection)
+        }
+    }
+
+    /// What is known of a journal partition: its end, and the hashes of some records.
+    private struct KnownJournal {
+        let end: Offset
+        let hashes: [Offset: Hash]
+
+        func has(_ mark: RecordMark?) -> Bool { mark.map { hashes[$0.offset] == $0.hash } ?? false }
+    }
+
+    /// Whether the journal still has the decisions that the checkpoint is based on. After a loss of
+    /// its last records, or a return to an older copy, their inputs must be considered again.
+    private func isTrue(
+        _ checkpoint: Checkpoint, _ snapshots: [Snapshot],
+        _ journals: SortedMap<Int32, KnownJournal>
+    ) -> Bool {
+        if checkpoint.marks.isEmpty, let journal = journals[checkpoint.partition] {
+            // An earlier release wrote it. Only the snapshots may show a loss.
+            return snapshots.allSatisfy { journal.has($0.head) && $0.journalOffset <= journal.end }
+        }
+        return checkpoint.marks.allSatisfy { place, mark in
+            guard place.topic == .journal, let journal = journals[place.partition] else {
+                return true
+            }
+            return journal.has(mark)
+        }
+    }
+
+    /// The newest checkpoint of each partition that has one, in order.
+    package func checkpoints(of log: any EventLog) async throws -> [Checkpoint] {
+        var found = Found()
+        for partition in 0..<(try await log.partitionCounts()[.snapshots] ?? 0) {
+            try await read(TopicPartition(.snapshots, partition), log, into: &found)
+        }
+        return found.checkpoints.values
+    }
+
+    /// What lies in the snapshots topic, the newest of each key; damaged ones and those of another
+    /// fold are left out.
+    struct Found {
+        /// There may be many, in no order: sorted once they are all known.
+        var snapshots: [ClusterID: Snapshot] = [:]
+        var checkpoints = SortedMap<Int32, Checkpoint>()
+        /// When each checkpoint was written.
+        var checkpointTimes = SortedMap<Int32, Timestamp>()
+
+        /// The records of the journal that the checkpoints and snapshots name.
+        func traces(_ reader: ChainReader<State>) -> [RecordTrace] {
+            var traces: [RecordTrace] = []
+            for (partition, checkpoint) in checkpoints {
+                let time = checkpointTimes[partition] ?? .zero
+                for (place, mark) in checkpoint.marks where place.topic == .journal {
+                    traces.append(RecordTrace(partition: place.partition, mark: mark, at: time))
+                }
+            }
+            for (cluster, snapshot) in snapshots {
+                guard let head = snapshot.head, let partition = reader.partition(of: cluster)
+                else { continue }
+                traces.append(RecordTrace(partition: partition, mark: head, at: snapshot.state.at))
+            }
+            return traces
+        }
+    }
+
+    private func read(
+        _ partition: TopicPartition, _ log: any EventLog, into found: inout Found
+    ) async throws {
+        // Until the topic is compacted, it has many versions of a key, and snapshots are large.
+        var versions: [[UInt8]?: [LogRecord]] = [:]
+        // What is missing is folded from the journal.
+        _ = try await log.eachRecord(of: partition) { batch, index in
+            let isCheckpoint = batch[index].key?.starts(with: Self.checkpointPrefix) == true
+            let record = batch.record(at: index, withHeaders: isCheckpoint)
+            if versions[record.key]?.count == Self.versionsMax {
+                versions[record.key]?.removeFirst()
+            }
+            versions[record.key, default: []].append(record)
+        }
+        let json = JSONReader()
+        for key in Array(versions.keys) {
+            _ = versions.removeValue(forKey: key)?.last { Self.take($0, json, &found) }
+        }
+    }
+
+    /// So many versions of a key are tried, the newest first.
+    private static var versionsMax: Int { 4 }
+
+    private static var checkpointPrefix: String.UTF8View { "p/".utf8 }
+
+    /// The checkpoint that a record of the topic snapshots holds; nil for anything else.
+    package static func checkpoint(
+        in batch: RecordBatch, _ index: Int, _ json: JSONReader
+    ) -> Checkpoint? {
+        guard batch[index].key?.starts(with: checkpointPrefix) == true else { return nil }
+        return checkpoint(in: batch.record(at: index), json)
+    }
+
+    private static func checkpoint(in record: LogRecord, _ json: JSONReader) -> Checkpoint? {
+        let checkpoint = record.value?.withUnsafeBytes {
+            // If a checkpoint cannot be read, an older one is used. This costs time only.
+            try? Checkpoint($0, headers: record.headers, reader: json)
+        }
+        return checkpoint?.foldVersion == Projection.foldVersion ? checkpoint : nil
+    }
+
+    /// - Returns: whether the record has a usable checkpoint or snapshot.
+    private static func take(_ record: LogRecord, _ json: JSONReader, _ found: inout Found) -> Bool
+    {
+        if record.key?.starts(with: checkpointPrefix) == true {
+            guard let checkpoint = checkpoint(in: record, json) else { return false }
+            found.checkpoints[checkpoint.partition] = checkpoint
+            found.checkpointTimes[checkpoint.partition] = record.appended
+            return true
+        }
+        // The same applies to a snapshot: its cluster is folded from the journal.
+        guard let snapshot = record.value.flatMap({ Snapshot(stored: $0, json) }),
+            snapshot.foldVersion == Projection.foldVersion, snapshot.state.isConsistent
+        else { return false }
+        found.snapshots[snapshot.state.id] = snapshot
+        return true
+    }
+
+    /// How many records are read over rather than leapt over.
+    private static var leapMin: UInt64 { 4096 }
+
+    /// The hashes of the records at those offsets, as far as there are any: read in one pass, which
+    /// leaps where they lie far apart.
+    private func hashes(
+        at offsets: [Offset], of place: TopicPartition, _ range: Range<Offset>, _ log: any EventLog
+    ) async throws -> [Offset: Hash] {
+        var wanted = Set(offsets).filter { range.contains($0) }.sorted()[...]
+        if wanted.count == 1, let offset = wanted.first {
+            let value = try await log.readOne(Position(place, offset))?.value
+            return value.map { [offset: SHA256.hash(of: $0)] } ?? [:]
+        }
+        guard var position = wanted.first else { return [:] }
+        return try await log.withReader(for: .history) { reader in
+            var found: [Offset: Hash] = [:]
+            reader.assign(place, from: position)
+            while let next = wanted.first {
+                if next.value > position.value + Self.leapMin {
+                    reader.assign(place, from: next)
+                    position = next
+                }
+                let batches = try await reader.next(max: 4096, waitingUpTo: .seconds(5))
+                if batches.isEmpty {
+                    // The record is late, or there is none at this offset.
+                    let value = try await log.readOne(Position(place, next))?.value
+                    found[next] = value.map { SHA256.hash(of: $0) }
+                    wanted.removeFirst()
+                }
+                for batch in batches {
+                    withExtendedLifetime(batch) {
+                        for index in batch.indices where wanted.first != nil {
+                            let view = batch[index]
+                            wanted = wanted.drop { $0 < view.offset }
+                            guard wanted.first == view.offset else { continue }
+                            found[view.offset] = view.value.map { SHA256.hash(of: $0) }
+                        }
+                    }
+                    position = max(position, batch.next)
+                    wanted = wanted.drop { $0 < position }
+                }
+            }
+            return found
+        }
+    }
+
+    /// - Parameters:
+    ///   - snapshots: those whose head is in the journal.
+    ///   - end: the end of the journal partition.
+    private func use(
+        _ snapshots: [Snapshot], _ checkpoint: Checkpoint, _ end: Offset,
+        _ projection: inout Projection
+    ) {
+        let names = Set(snapshots.map(\.state.id))
+        let isComplete = checkpoint.clusters.allSatisfy { names.contains($0) }
+        guard isComplete else { return }
+        // A later snapshot may contain records that the journal has lost since. Reading the others
+        // again changes nothing.
+        let journal = TopicPartition(.journal, checkpoint.partition)
+        let known = checkpoint.marks[journal]?.offset.next ?? end
+        var lowest = checkpoint.journalFloor
+        for var snapshot in snapshots {
+            if decoding.isForPeople { snapshot.state.prepareForPeople() }
+            guard let head = snapshot.headOffset else { continue }
+            let from = min(snapshot.journalOffset, max(known, head.next))
+            projection.reader.take(snapshot.state, headOffset: head, from: from)
+            projection.snapshotCount += 1
+            lowest = min(lowest, from)
+        }
+        if !snapshots.isEmpty { projection.reader.skip(to: lowest, of: checkpoint.partition) }
+    }
+}
+
+extension StateSnapshot {
+    /// The last journal record in the state.
+    fileprivate var head: RecordMark? {
+        headOffset.map { RecordMark(offset: $0, hash: state.head.hash) }
+    }
+}

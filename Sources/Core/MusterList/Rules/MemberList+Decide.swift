@@ -1,0 +1,75 @@
+package import MusterValues
+
+/// The answer of the rules to one input.
+package struct ListOutcome: Sendable {
+    /// Empty if there is nothing to do.
+    package var events: [ListEvent] = []
+    /// The earliest time at which the answer can change by itself; nil if it cannot.
+    package var wakeUp: Timestamp?
+}
+
+extension MemberList {
+    /// The events that follow from an input. The same arguments give the same result in every process.
+    ///
+    /// | input | start reading at |
+    /// |---|---|
+    /// | a lifecycle event | `Lifecycle` |
+    /// | a request | `Requests` |
+    /// | a check of a node | `Silence`, then `Joins` |
+    /// | a check of a removal | `Removals` |
+    /// | the other checks | `Upkeep` |
+    ///
+    /// - Parameter now: the log's time, not before `at`.
+    package func decide(_ input: ListInput, given evidence: ListEvidence, at now: Timestamp)
+        -> ListOutcome
+    {
+        var draft = Draft(self, evidence, at: now)
+        switch input {
+        case .lifecycle(let event, let digest):
+            if digest.map(recentEvents.contains) == true { break }
+            Lifecycle.decide(event, &draft)
+        case .otherKind(let event): Lifecycle.refuseOtherKind(event, &draft)
+        case .opinion(let name, let observer, let isUp):
+            draft.decide(about: name) { Silence.weighOpinion(of: observer, isUp: isUp, &$0) }
+        case .request(let request, let appended): Requests.answer(request, appended, &draft)
+        case .check(.node(let name)):
+            draft.decide(about: name) { node in
+                Silence.advance(&node)
+                Joins.advance(&node)
+            }
+        case .check(.removal(let name)): draft.decide(about: name, Removals.advance)
+        case .check(.periodic): Upkeep.checkPeriodically(&draft)
+        case .check(.blindness(let why)): Upkeep.noteBlindness(why, &draft)
+        case .check(.announcements(let version)): Upkeep.notePublished(version, &draft)
+        }
+        return draft.outcome
+    }
+
+    /// Every check that can have a result. Removals come last, because they depend on who is still up.
+    package var allChecks: [ListCheck] {
+        let watched = nodes.all.lazy.filter {
+            policy.expectsHeartbeats || $0.isCandidate || $0.liveness == .suspect
+        }
+        return [.periodic] + watched.map(\.name).sorted().map(ListCheck.node)
+            + index.departing.keys.map(ListCheck.removal)
+    }
+
+    /// What an event about any node can let continue. If the first queued nodes get no source, the others
+    /// get none either.
+    package var waitingChecks: [ListCheck] {
+        let queued = index.queued.keys.prefix(proposals.open.count + 1)
+        return (queued + index.joining.keys).map(ListCheck.node)
+            + index.departing.keys.map(ListCheck.removal)
+    }
+}
+
+extension ListEvent {
+    /// Whether `allChecks` are due after a check has given this event. Otherwise `waitingChecks` are enough.
+    package var needsAllChecks: Bool {
+        switch self {
+        case .list(.announced): false
+        case .list, .node(_, .holdEnded), .node(_, .suspected), .node(_, .forgotten): true
+        case .node, .request: false
+        }
+    }
+}

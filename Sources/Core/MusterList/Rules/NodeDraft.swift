@@ -1,0 +1,110 @@
+import MusterValues
+
+/// A `Draft` about one node, with that node as the recorded events leave it.
+///
+/// So an event and its consequence fit into one decision, without a copy of the list.
+struct NodeDraft {
+    private(set) var node: ListedNode
+    var whole: Draft
+    private var hasWithdrawnProposals = false
+
+    init(_ node: ListedNode, _ whole: Draft) {
+        self.node = node
+        self.whole = whole
+    }
+
+    var name: NodeID { node.name }
+    var now: Timestamp { whole.now }
+    var list: MemberList { whole.list }
+    var policy: ListPolicy { whole.policy }
+
+    /// Whether another member is up and has the data.
+    var hasOtherSource: Bool { list.index.sources.keys.contains { $0 != name } }
+
+    mutating func record(_ event: ListEvent.OfNode) {
+        // The real id follows from the finished record.
+        node.apply(event, id: CommandID(event: 0, ofDecision: list.head), at: now)
+        whole.record(.node(name, event))
+    }
+
+    // MARK: Members
+
+    /// Makes the node a member with the data, and completes the requests for that.
+    mutating func admit(_ how: DataGain) {
+        let before = node
+        withdrawProposals()
+        if policy.hasData || before.isMember { record(.dataGained(how)) }
+        if !before.isMember {
+            let (store, address) = (node.profile.store, node.profile.address)
+            record(.added(MemberChange(version: list.version.next, store: store, address: address)))
+        }
+        for request in before.requests { whole.record(.request(request, .completed)) }
+    }
+
+    mutating func remove(because why: RemovalReason) {
+        endJoin(.targetGone, .notMember(name))
+        cancelCopiesFromNode()
+        let change = MemberChange(version: list.version.next, store: node.profile.store)
+        record(.removed(change, why: why))
+    }
+
+    // MARK: Work that ends
+
+    mutating func loseData(_ how: DataLoss) {
+        guard policy.hasData, node.isSynced else { return }
+        record(.dataLost(how))
+        cancelCopiesFromNode()
+    }
+
+    mutating func endWorkOfAbsentNode() {
+        endJoin(.targetGone, .nodeDown(name))
+        cancelCopiesFromNode()
+    }
+
+    /// Ends the node's copy and its proposals, and fails its requests.
+    mutating func endJoin(_ why: CopyEnd, _ refusal: ListRefusal) {
+        cancelCopy(why)
+        failRequests(refusal)
+        withdrawProposals()
+    }
+
+    mutating func cancelCopy(_ why: CopyEnd) {
+        if node.copy != nil { record(.copyCancelled(why)) }
+    }
+
+    mutating func failRequests(_ refusal: ListRefusal) {
+        let requests = node.requests
+        if !requests.isEmpty { record(.joinAbandoned) }
+        for request in requests { whole.record(.request(request, .failed(refusal))) }
+    }
+
+    private mutating func cancelCopiesFromNode() {
+        for (target, source) in list.index.copies where source == name {
+            whole.record(.node(target, .copyCancelled(.sourceGone)))
+        }
+    }
+
+    // MARK: Proposals
+
+    /// Rule 7.8: whether the mode lets Muster take a step. If not, this proposes or reports the step, once.
+    mutating func mayAct(_ automation: ListPolicy.Automation) -> Bool {
+        let mode = policy.mode(of: automation)
+        if mode == .act { return true }
+        let withheld = mode == .observe ? ListRefusal.observing(automation, of: name) : nil
+        let isNew =
+            list.proposals.proposal(automation, of: name).map { $0.withheld != withheld }
+            ?? (list.proposals.open.count < Proposals.openMax)
+        if isNew { record(.proposed(automation, withheld: withheld)) }
+        return false
+    }
+
+    /// Everything that changes the node ends its proposals, so an open proposal always applies.
+    mutating func withdrawProposals(approving approved: SequenceNumber? = nil) {
+        if hasWithdrawnProposals { return }
+        hasWithdrawnProposals = true
+        for proposal in list.proposals.open where proposal.node == name {
+            let why = proposal.id == approved ? nil : ListRefusal.superseded(name)
+            record(.proposalEnded(proposal.automation, why: why))
+        }
+    }
+}

@@ -1,0 +1,46 @@
+import MusterValues
+
+/// Rules 10.5 to 10.7: when does a member go that is down or wants to leave?
+///
+/// The delay begins anew after everything that has blocked a removal. For example, all five members stop
+/// for a night. In the morning, the last two get their full delay from the start of the third.
+enum Removals {
+    static func advance(_ draft: inout NodeDraft) {
+        guard draft.node.isMember else { return }
+        if draft.node.isLeaving { return advanceLeave(&draft) }
+        guard let removal = draft.node.removal else { return }
+
+        if let refusal = refusalIfSilenceProvesNothing(draft.list) ?? refusalOfAutomation(draft) {
+            draft.withdrawProposals()
+            if !refusal.hasSameReason(as: removal.blocked) {
+                draft.record(.removalBlocked(refusal))
+            }
+        } else if removal.blocked != nil || removal.since < draft.list.outageEnd ?? .zero {
+            if let event = draft.whole.restartOfDelay(of: draft.node, because: .released) {
+                draft.record(event)
+            }
+        } else if draft.whole.hasReached(removal.due), draft.mayAct(.removal) {
+            draft.remove(because: .silence)
+        }
+    }
+
+    /// Rule 10.7. A member that is down may never return, so only a copy that is up counts.
+    static func refusalIfLastCopy(_ draft: NodeDraft) -> ListRefusal? {
+        draft.policy.hasData && draft.node.isSynced && !draft.hasOtherSource
+            ? .lastCopy(draft.name) : nil
+    }
+
+    private static func advanceLeave(_ draft: inout NodeDraft) {
+        guard let refusal = refusalOfAutomation(draft) else { return draft.remove(because: .leave) }
+        if !refusal.hasSameReason(as: draft.node.refusal) { draft.record(.leaveRefused(refusal)) }
+    }
+
+    private static func refusalIfSilenceProvesNothing(_ list: MemberList) -> ListRefusal? {
+        list.hasOutage ? .outage : list.blind.map { .blind($0.why) }
+    }
+
+    private static func refusalOfAutomation(_ draft: NodeDraft) -> ListRefusal? {
+        draft.whole.refusalIfSuspended ?? refusalIfLastCopy(draft)
+            ?? draft.whole.refusalIfHeldOrPaused(draft.node)
+    }
+}

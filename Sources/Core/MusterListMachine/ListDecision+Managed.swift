@@ -1,0 +1,73 @@
+import MusterChain
+package import MusterFormat
+package import MusterList
+import MusterListMessages
+package import MusterManagerCore
+package import MusterValues
+
+extension ListDecision: ManagedDecision {
+    package init(about cause: ManagerCause, at: Timestamp, by manager: ManagerIdentity) {
+        self.init(at: at, cause: .manager(cause), manager: manager, events: [])
+    }
+
+    package var managerCause: ManagerCause? { cause.aboutManager }
+
+    package var subjectWords: String? {
+        guard case .timer(let check) = cause else { return nil }
+        return switch check {
+        case .periodic: "the liveness of the nodes"
+        case .node(let node): "the join of \(node)"
+        case .removal(let node): "the removal of \(node)"
+        case .blindness: "whether the manager is cut off"
+        case .announcements: "the published announcements"
+        }
+    }
+
+    package var newestEvidence: Position? { evidence.readUpTo }
+
+    package var startsRemoval: Bool {
+        events.contains { if case .node(_, .removed) = $0 { true } else { false } }
+    }
+
+    package var memberChanges: [(node: NodeID, removal: String?)] {
+        events.compactMap { event in
+            switch event {
+            case .node(let node, .added): (node, nil)
+            case .node(let node, .removed(_, let why)): (node, why.rawValue)
+            case .node, .list, .request: nil
+            }
+        }
+    }
+
+    /// The nodes whose records in the topic `members` it changes or removes.
+    package var changedViews: [(node: NodeID, isForgotten: Bool)] {
+        events.compactMap { event in
+            switch event {
+            case .node(let node, .forgotten): (node, true)
+            case .node(let node, _): (node, false)
+            case .list, .request: nil
+            }
+        }
+    }
+
+    package mutating func cover(upTo positions: [Position]) {
+        guard case .input(let input, _, _) = cause else { return considered = positions }
+        considered = positions.filter { $0 != Position(input.partition, input.offset.next) }
+    }
+
+    package func encoded(at envelope: JournalEnvelope) -> EncodedDecision {
+        .entry(ListBatch.entry(self, number: envelope.sequence))
+    }
+
+    package static func record(
+        _ envelope: JournalEnvelope, by manager: ManagerIdentity, entries: [UInt8]
+    ) -> [UInt8] {
+        ListBatch.record(envelope, by: manager, entries: entries)
+    }
+
+    package func commands(of cluster: ClusterID, at head: Head) -> [Outgoing] {
+        commands(at: head).map {
+            ($0.id, ListCommandRecord($0, of: cluster).outgoing(correlation: correlation))
+        }
+    }
+}

@@ -1,0 +1,171 @@
+import MusterFormat
+package import MusterList
+import MusterListMessages
+package import MusterManagerCore
+package import MusterValues
+
+/// Runs the rules of a `MemberList` in a manager.
+///
+/// Only a request or a deadline leads to a look at all nodes. After a lifecycle event, the machine checks
+/// the nodes that wait for something, and after a heartbeat, the node if it did not count as up.
+package struct ListMachine: StateMachine {
+    /// An input with the correlation of everything that follows from it.
+    package struct Input: Sendable {
+        package var content: ListInput
+        package var correlation: String
+
+        package init(_ content: ListInput, correlation: String) {
+            self.content = content
+            self.correlation = correlation
+        }
+    }
+
+    private var heartbeats = ListHeartbeats()
+    /// What the next evaluation checks besides its usual subjects.
+    private var extraChecks: [ListCheck] = []
+    private var worklist = SubjectWorklist<ListCheck, ListEvent>([])
+    private var due: Timestamp?
+
+    package init() {}
+
+    // MARK: Inputs
+
+    package static func isRequest(_ input: Input) -> Bool {
+        if case .request = input.content { true } else { false }
+    }
+
+    package func decision(
+        on input: Input, _ heard: Heard, event: [UInt8], in list: MemberList, _ turn: Turn
+    )
+        -> (decision: ListDecision, then: Urge)?
+    {
+        let evidence = heartbeats.evidence(for: input.content, clock: turn.clock)
+        let events = list.decide(input.content, given: evidence, at: turn.at).events
+        if events.isEmpty { return nil }
+        var decision = ListDecision(
+            at: turn.at, cause: .input(heard.position, appended: heard.appended, event: event),
+            manager: turn.manager, events: events)
+        (decision.evidence, decision.correlation) = (evidence, input.correlation)
+        (decision.digest, decision.principal) = (input.content.digest, input.content.principal)
+        return (decision, Self.isRequest(input) || !list.isConfigured ? .full : .partial)
+    }
+
+    package static func substitute(
+        for decision: ListDecision, on input: Input, because reason: String
+    ) -> ListDecision {
+        guard case .input(let position, let appended, _) = decision.cause else { return decision }
+        var small = ListDecision(
+            about: .unreadable(position, appended: appended), at: decision.at, by: decision.manager)
+        if case .request(let request, _) = input.content {
+            small.events = [.request(request.id, .rejected(.tooLarge(reason)))]
+        }
+        return small
+    }
+
+    // MARK: Evaluations
+
+    package mutating func beginEvaluation(
+        of list: MemberList, isFull: Bool, _ sight: SightChange?, deadline: Timestamp?
+    ) {
+        let first =
+            exchange(&extraChecks, with: []) + (sight.map { [.blindness($0.blindness)] } ?? [])
+        worklist = SubjectWorklist(first + (isFull ? list.allChecks : list.waitingChecks))
+        // All checks together yield every deadline.
+        due = isFull ? nil : deadline
+    }
+
+    package mutating func nextDecision(in list: MemberList, _ turn: Turn) -> ListDecision? {
+        while true {
+            for (place, check) in zip(worklist.candidates.indices, worklist.candidates) {
+                let evidence = heartbeats.evidence(for: .check(check), clock: turn.clock)
+                let outcome = list.decide(.check(check), given: evidence, at: turn.at)
+                if let wakeUp = outcome.wakeUp { due = min(due ?? wakeUp, wakeUp) }
+                if outcome.events.isEmpty { continue }
+                var decision = ListDecision(
+                    at: turn.at, cause: .timer(worklist.takeDecidingSubject(at: place)),
+                    manager: turn.manager,
+                    events: outcome.events)
+                decision.evidence = evidence
+                return decision
+            }
+            if worklist.events.isEmpty { return nil }
+            let needsAll = worklist.events.contains(where: \.needsAllChecks)
+            worklist.beginNextPass(over: needsAll ? list.allChecks : list.waitingChecks)
+        }
+    }
+
+    package mutating func noteAppended(_ decision: ListDecision) {
+        worklist.noteAppended(decision.events)
+    }
+
+    package func deadline(in list: MemberList) -> Timestamp? { due }
+
+    // MARK: Results
+
+    package func view(of node: NodeID, in list: MemberList, listener: UInt64?, correlation: String)
+        -> View?
+    {
+        list.nodes[node].map {
+            View(ListMemberRecord($0, in: list).outgoing(correlation: correlation))
+        }
+    }
+
+    package mutating func notePublished(in list: MemberList, except unacknowledged: Set<CommandID>)
+        -> Urge
+    {
+        let published = list.announcements.prefix { !unacknowledged.contains($0.id) }
+        guard let version = published.last?.version else { return .none }
+        extraChecks.removeAll { if case .announcements = $0 { true } else { false } }
+        extraChecks.append(.announcements(version))
+        return .partial
+    }
+}
+
+extension ListMachine: HeartbeatListener {
+    package mutating func hear(
+        _ heartbeat: ListHeartbeat, _ heard: Heard, in list: MemberList, _ hearing: Hearing
+    ) -> Urge? {
+        guard hearing.isNew || heartbeats.unheard.contains(heartbeat.node),
+            let node = heartbeats.note(heartbeat, heard, in: list)
+        else { return nil }
+        // The end of the history leads to a full evaluation.
+        guard hearing.isHistoryRead else { return Urge.none }
+        heartbeats.finishHistory(lease: list.policy.lease)
+        guard list.policy.expectsHeartbeats, node.liveness != .up else { return Urge.none }
+        guard extraChecks.count < list.nodes.all.count else { return .full }
+        extraChecks.append(.node(node.name))
+        return .partial
+    }
+
+    package mutating func dropOutdatedEvidence(after decision: ListDecision, in list: MemberList) {
+        heartbeats.follow(decision)
+    }
+
+    package mutating func completeEvidence(in list: MemberList, isHistoryRead: Bool) {}
+
+    package func newestHeard(in list: MemberList) -> Position? { heartbeats.newest?.position }
+
+    /// Workers may die by the hundred. That must not make the manager doubt what it hears of other clusters.
+    package func census(of list: MemberList, at time: Timestamp) -> (served: Int, silent: Int) {
+        (0, 0)
+    }
+
+    package mutating func release() { self = Self() }
+
+    package mutating func beginHistory(from start: Timestamp?, lastDecisionAt: Timestamp) {
+        heartbeats.history = start.map {
+            HeartbeatHistory(completeFrom: $0, lastDecisionAt: lastDecisionAt)
+        }
+    }
+
+    package mutating func finishHistory(in list: MemberList, summary: Never?) {
+        heartbeats.finishHistory(lease: list.policy.lease)
+    }
+
+    package mutating func searchForUnheardNodes(in list: MemberList, at time: Timestamp?) {
+        guard let time, list.policy.expectsHeartbeats else { return heartbeats.unheard = [] }
+        heartbeats.findUnheardNodes(in: list, at: time)
+    }
+
+    package var isSearching: Bool { !heartbeats.unheard.isEmpty }
+}

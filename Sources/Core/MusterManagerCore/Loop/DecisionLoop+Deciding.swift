@@ -1,0 +1,217 @@
+internal import MusterChain
+internal import MusterFormat
+internal import MusterLog
+internal import MusterValues
+
+// The turn of one cluster: consider its queued inputs, evaluate its subjects, and append the
+// decisions. Each decision rests on the state ahead, and is appended without waiting for earlier
+// decisions.
+
+extension DecisionLoop {
+    /// After this number of records from one evaluation, other clusters get their turn.
+    private static var recordsPerTurnMax: Int { 128 }
+
+    /// Does everything that can be done for one cluster now.
+    mutating func workOn(_ index: Int) {
+        guard reader.clusters.span[index].stopped == nil else { return }
+        if pipelines[index].window.notBefore > now { return }
+        if pipelines[index].window.isResetting {
+            let position = reader.positions[reader.clusters.span[index].partition] ?? .zero
+            guard pipelines[index].window.finishReset(ifReadTo: position) else { return }
+            pipelines[index].schedule.requestFullEvaluation()
+        }
+        considerQueue(index)
+        evaluateIfNeeded(index)
+        sendOpenRecord(index)
+    }
+
+    private func hasRoomForDecision(_ index: Int) -> Bool {
+        pipelines[index].window.hasRoom(limit: settings.windowMax)
+    }
+
+    // MARK: Inputs
+
+    private mutating func considerQueue(_ index: Int) {
+        var taken = 0
+        while taken < pipelines[index].ledger.queue.count, hasRoomForDecision(index) {
+            let item = pipelines[index].ledger.queue[taken]
+            if waitsForHeartbeatHistory(item.input, index) { break }
+            taken += 1
+            consider(item, index)
+        }
+        if taken > 0 {
+            pipelines[index].ledger.dequeue(taken)
+            counts.queued -= taken
+        }
+    }
+
+    /// Whether an input must wait until the heartbeats have been read that existed when this
+    /// manager took over. The age of a request is measured against the newest heartbeat. Otherwise
+    /// a request that expired while no manager was running would be accepted.
+    private func waitsForHeartbeatHistory(_ input: Machine.Input, _ index: Int) -> Bool {
+        guard Machine.isRequest(input) else { return false }
+        return heartbeats.isBehind
+            && owned[reader.clusters.span[index].partition] != nil
+    }
+
+    /// Considers one input and appends its decision. The input is remembered until an accepted
+    /// record or a checkpoint covers it, even if it led to no decision.
+    private mutating func consider(_ item: InputLedger<Machine.Input>.Entry, _ index: Int) {
+        let covered = reader.clusters.span[index].fold.next[item.position.partition]
+        if let covered, item.position.offset < covered { return }
+        counts.considered += 1
+        let moment = clock.moment(of: item.appended, now: now)
+        // Only the owner of a cluster keeps its evidence. Another manager may read an input that is in a
+        // wrong partition.
+        if owned[reader.clusters.span[index].partition] != nil {
+            let heard = Heard(position: item.position, appended: moment)
+            let urge = pipelines[index].machine.note(item.input, heard, in: ahead(index))
+            pipelines[index].schedule.request(urge)
+        }
+        var entry = item
+        entry.precedingDecision = openRecord?.token ?? pipelines[index].window.inFlight.last?.token
+        pipelines[index].ledger.markConsidered(item.position)
+        entry.decision = decide(item, turn(at: moment, index), index)
+        pipelines[index].ledger.keepUntilCovered(entry)
+    }
+
+    /// - Returns: the token of the append; nil if the input gives no decision.
+    private mutating func decide(
+        _ item: InputLedger<Machine.Input>.Entry, _ turn: Turn, _ index: Int
+    ) -> UInt64? {
+        if let objection = inputs.objection(to: item.input, in: ahead(index)) {
+            if let original = item.original {
+                quarantine(objection, original)
+            } else {
+                quarantine(objection, item.position, value: item.event)
+            }
+            return nil
+        }
+        let heard = Heard(position: item.position, appended: item.appended)
+        guard
+            let (decision, urge) = pipelines.span[index].machine.decision(
+                on: item.input, heard, event: item.event, in: ahead(index), turn)
+        else { return nil }
+        pipelines[index].schedule.request(urge)
+        do {
+            return try append(decision, index)
+        } catch {
+            effects.log(.error, "a decision was not written: \(error)", ahead(index).id)
+            quarantine(error.quarantineReason, item.position, value: item.event)
+            // The substitute is small enough for any log.
+            return try? append(
+                Machine.substitute(for: decision, on: item.input, because: "\(error)"), index)
+        }
+    }
+
+    private func turn(at moment: Timestamp, _ index: Int) -> Turn {
+        let at = max(moment, ahead(index).at)
+        return Turn(
+            at: at, clock: clock.time(now) ?? at, manager: settings.identity,
+            allowsShortRemovalDelay: settings.allowsShortRemovalDelay)
+    }
+
+    // MARK: Evaluations
+
+    private mutating func evaluateIfNeeded(_ index: Int) {
+        pipelines[index].machine.completeEvidence(
+            in: ahead(index), isHistoryRead: isHistoryRead(index))
+        guard isCaughtUp(index), !isStopping, pipelines[index].ledger.queue.isEmpty,
+            let time = clock.time(now)
+        else {
+            // Everything is evaluated anyway when the manager has caught up.
+            if !isCaughtUp(index) || isStopping { pipelines[index].schedule.cancelRequest() }
+            return
+        }
+        if let deadline = pipelines[index].schedule.deadline, deadline <= time {
+            pipelines[index].schedule.requestFullEvaluation()
+        }
+        guard pipelines[index].schedule.isRequested else { return }
+        // The evaluation continues when decisions in flight were read back.
+        if !hasRoomForDecision(index) || lacksEvidenceOfOtherManager(index) { return }
+        // After a takeover, the clock may be behind the last decision.
+        let lease = lease(index)
+        let earliest = ahead(index).at - lease
+        if time < earliest { return postponeEvaluation(until: earliest, index) }
+        let newest = pipelines.span[index].machine.newestHeard(in: ahead(index))
+        if let remaining = pipelines[index].schedule.updateGracePeriod(
+            newestEvidence: newest, now: now), ahead(index).expectsHeartbeats
+        {
+            return postponeEvaluation(until: time + remaining, index)
+        }
+        evaluate(index, time)
+        setDeadline(pipelines[index].machine.deadline(in: ahead(index)), index)
+    }
+
+    private mutating func postponeEvaluation(until deadline: Timestamp, _ index: Int) {
+        pipelines[index].schedule.postpone()
+        setDeadline(deadline, index)
+    }
+
+    /// Whether the newest decision of another manager is based on evidence that this manager has
+    /// not read yet.
+    private mutating func lacksEvidenceOfOtherManager(_ index: Int) -> Bool {
+        guard let unread = pipelines[index].schedule.unreadEvidence else { return false }
+        let next =
+            heartbeats.cursors[unread.partition]?.position
+            ?? owned[reader.journalPartition(of: unread.partition)]?.positions[unread.partition]
+        if let next, next <= unread.offset { return true }
+        pipelines[index].schedule.unreadEvidence = nil
+        return false
+    }
+
+    private mutating func setDeadline(_ deadline: Timestamp?, _ index: Int) {
+        pipelines[index].schedule.deadline = deadline
+        if let deadline { earliestDeadline = min(earliestDeadline ?? deadline, deadline) }
+    }
+
+    /// Appends what the state machine finds to decide, as far as there is room.
+    private mutating func evaluate(_ index: Int, _ time: Timestamp) {
+        let isFull = pipelines[index].schedule.takeRequest() == .full
+        pipelines[index].machine.beginEvaluation(
+            of: ahead(index), isFull: isFull, blindnessDetector.change(for: ahead(index), now: now),
+            deadline: pipelines[index].schedule.deadline)
+        let recordsMax = pipelines[index].window.inFlight.count + Self.recordsPerTurnMax
+        while let decision = pipelines[index].machine.nextDecision(
+            in: ahead(index), turn(at: time, index))
+        {
+            if decision.startsRemoval, waitsForInputBarrier(index) { return }
+            do {
+                _ = try append(decision, index)
+            } catch {
+                reportOversized(decision.subjectWords ?? "", error, index)
+                continue
+            }
+            pipelines[index].machine.noteAppended(decision)
+            if pipelines[index].window.inFlight.count >= recordsMax || !hasRoomForDecision(index) {
+                return pipelines[index].schedule.requestFullEvaluation()
+            }
+        }
+    }
+
+    /// Whether a removal must wait for the `InputBarrier`. A `cancel` or a hold that is in the log
+    /// must take effect before Muster removes a node on its own initiative.
+    private mutating func waitsForInputBarrier(_ index: Int) -> Bool {
+        let partition = reader.clusters.span[index].partition
+        guard settings.driverReportsPartitionEnds,
+            owned[partition]?.inputBarrier.wasJustReached(now: now) == false
+        else { return false }
+        if owned[partition]?.inputBarrier.ask() == true {
+            effects.append(.askInputEnds(partition: partition))
+        }
+        return true
+    }
+
+    /// A subject is evaluated repeatedly, but the problem is reported once.
+    private mutating func reportOversized(
+        _ subject: String, _ error: OversizedDecision, _ index: Int
+    ) {
+        guard pipelines[index].subjectsReportedAsOversized.insert(subject).inserted else { return }
+        let (cluster, partition) = (ahead(index).id, reader.clusters.span[index].partition)
+        let sentence = error.sentence(about: subject, of: cluster)
+        effects.log(.error, sentence, cluster)
+        let place = Position(
+            TopicPartition(.journal, partition), reader.positions[partition] ?? .zero)
+        quarantine(JSONReadError(sentence: sentence), place)
+    }
+}

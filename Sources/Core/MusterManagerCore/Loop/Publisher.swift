@@ -1,0 +1,255 @@
+package import MusterChain
+import MusterDeliberateBugs
+package import MusterFormat
+package import MusterLog
+package import MusterValues
+
+/// What must the manager write besides decisions, and has the log acknowledged it?
+///
+/// The owner of a journal partition publishes the commands of every accepted decision, and the
+/// views of the nodes that the decision changes. That includes decisions of other managers.
+/// Checkpoints, snapshots and quarantined inputs take the same way.
+///
+/// Invariants:
+/// - Commands and views follow from the confirmed state, never from a decision in flight.
+/// - They are published at least once. A repeated command has the same id.
+/// - A retry never publishes an outdated view or checkpoint: both are encoded anew at each attempt.
+///
+/// Example: the append of n1's view fails, and two more decisions change n1 during the backoff. The
+/// retry publishes a single view, with the result of all three decisions.
+package struct Publisher<Machine: StateMachine> {
+    /// Has the confirmed states, from which it publishes.
+    package typealias Reader = ChainReader<Machine.State>
+
+    /// The number of appends so far, including retries.
+    package private(set) var appendCount: UInt64 = 0
+    private var changedViews = ChangedViews()
+    /// By the token of the append.
+    private var inFlight: [UInt64: Publication] = [:]
+    /// Failed publications. Failed views wait in `changedViews` instead.
+    private var awaitingRetry: [Publication] = []
+    private var retryAt: Duration = .zero
+    private var consecutiveFailures = 0
+
+    /// What records are encoded from. A context must not outlive its call: the reader would have to
+    /// copy the clusters at its next change.
+    package struct Context {
+        let clusters: [Reader.Cluster]
+        let pipelines: [ClusterPipeline<Machine>]
+        let owned: SortedMap<Int32, OwnedPartition>
+        let checkpoints: SortedMap<Int32, Checkpoint>
+        let now: Duration
+
+        package init(
+            clusters: [Reader.Cluster], pipelines: [ClusterPipeline<Machine>],
+            owned: SortedMap<Int32, OwnedPartition>,
+            checkpoints: SortedMap<Int32, Checkpoint>, now: Duration
+        ) {
+            self.clusters = clusters
+            self.pipelines = pipelines
+            self.owned = owned
+            self.checkpoints = checkpoints
+            self.now = now
+        }
+    }
+
+    /// A record to append, or what is needed to encode its newest form.
+    package enum Publication: Sendable {
+        case command(CommandID, NewRecord)
+        /// The newest checkpoint of a partition.
+        case checkpoint(Int32)
+        case view(pipeline: Int, NodeID, correlation: String)
+        /// Removes the view of a node.
+        case forgotten(pipeline: Int, NodeID)
+        /// No checkpoint passes the input before its quarantine record is in the log.
+        case quarantine(Position, NewRecord)
+        /// A snapshot is not retried, because a later checkpoint writes a newer snapshot.
+        case snapshot(pipeline: Int, NewRecord)
+    }
+
+    package init() {}
+
+    package var isIdle: Bool {
+        inFlight.isEmpty && awaitingRetry.isEmpty && changedViews.due == nil
+    }
+
+    /// When `publishWhatIsDue` has work, in monotonic time; nil if nothing waits.
+    var nextDue: Duration? {
+        awaitingRetry.isEmpty ? changedViews.due : min(retryAt, changedViews.due ?? retryAt)
+    }
+
+    var unacknowledged: [Publication] { inFlight.values + awaitingRetry }
+
+    /// The commands that are not known to be in the log.
+    var unacknowledgedCommands: Set<CommandID> {
+        Set(unacknowledged.compactMap { if case .command(let id, _) = $0 { id } else { nil } })
+    }
+
+    /// The inputs whose quarantine record is not in the log yet.
+    package var inputsAwaitingQuarantine: [Position] {
+        unacknowledged.compactMap { publication in
+            if case .quarantine(let position, _) = publication { position } else { nil }
+        }
+    }
+
+    /// What is in flight or has failed, in words, for tests.
+    var unfinishedWork: [String] {
+        var found: [String] = []
+        if !inFlight.isEmpty { found.append("publishing \(inFlight.count)") }
+        if !awaitingRetry.isEmpty { found.append("\(awaitingRetry.count) to be published") }
+        if changedViews.hasFailed { found.append("views to be published again") }
+        return found
+    }
+
+    // MARK: Publishing
+
+    /// Appends the record at once, unless the context shows that it is no longer needed.
+    package mutating func publish(
+        _ publication: Publication, _ context: Context, _ effects: inout LoopEffectBuffer
+    ) {
+        let record: NewRecord
+        switch publication {
+        case .command(_, let new), .quarantine(_, let new), .snapshot(_, let new):
+            record = new
+        case .checkpoint(let partition):
+            // After a release, the new owner writes the checkpoints of the partition.
+            guard context.owned[partition] != nil, let checkpoint = context.checkpoints[partition]
+            else { return }
+            record = NewRecord(checkpoint.outgoing(), partition)
+        case .view(let index, let node, let correlation):
+            let partition = context.clusters.span[index].partition
+            guard
+                let view = context.pipelines.span[index].machine.view(
+                    of: node, in: context.clusters.span[index].fold,
+                    listener: context.owned.look(partition) { $0.listener } ?? nil,
+                    correlation: correlation)
+            else { return }
+            changedViews.published(index, node, groups: view.parts, at: context.now)
+            record = NewRecord(view.record, partition)
+        case .forgotten(let index, let node):
+            let cluster = context.clusters.span[index]
+            // The node came back and has a view again.
+            if cluster.fold.knows(node) { return }
+            record = NewRecord(
+                OutgoingRecord.forgotten(node, of: cluster.fold.id), cluster.partition)
+        }
+        let token = effects.nextToken()
+        inFlight[token] = publication
+        appendCount += 1
+        effects.append(.append(token: token, record))
+    }
+
+    /// Publishes the commands of an accepted record, and notes which views it changes.
+    mutating func publishResults(
+        of accepted: Reader.Accepted, in partition: Int32, _ context: Context,
+        _ effects: inout LoopEffectBuffer
+    ) {
+        let (index, state) = (accepted.index, context.clusters.span[accepted.index].fold)
+        for applied in accepted.decisions {
+            for (id, record) in applied.decision.commands(of: state.id, at: applied.head) {
+                publish(.command(id, NewRecord(record, partition)), context, &effects)
+            }
+            let correlation = applied.decision.correlation
+            for node in applied.left { changedViews.note(index, node, correlation) }
+            for (node, isForgotten) in state.viewsChanged(by: applied.decision) {
+                changedViews.note(index, node, correlation)
+                if isForgotten { changedViews.forget(index, node) }
+            }
+        }
+    }
+
+    /// Notes views that have changed without a decision.
+    mutating func noteViews(of nodes: [NodeID], in index: Int) {
+        for node in nodes { changedViews.note(index, node, "") }
+    }
+
+    /// Publishes the newest form of each changed view, and removes the views of forgotten nodes.
+    mutating func publishChangedViews(_ context: Context, _ effects: inout LoopEffectBuffer) {
+        for change in changedViews.take(at: context.now) {
+            // The next owner of the partition publishes all views.
+            if context.owned[context.clusters.span[change.pipeline].partition] == nil { continue }
+            if change.isForgotten {
+                publish(.forgotten(pipeline: change.pipeline, change.node), context, &effects)
+            }
+            publish(
+                .view(pipeline: change.pipeline, change.node, correlation: change.correlation),
+                context, &effects)
+        }
+    }
+
+    /// After a takeover: publishes all outstanding commands and all views of a cluster.
+    mutating func republishEverything(
+        of index: Int, _ context: Context, _ effects: inout LoopEffectBuffer
+    ) {
+        let state = context.clusters.span[index].fold
+        let partition = context.clusters.span[index].partition
+        for (id, record) in state.commandsToPublishAgain
+        where !DeliberateBug.outstandingCommandsForgotten.isOn {
+            publish(.command(id, NewRecord(record, partition)), context, &effects)
+        }
+        for node in state.nodeNames {
+            publish(.view(pipeline: index, node, correlation: ""), context, &effects)
+        }
+        for node in state.forgotten {
+            publish(.forgotten(pipeline: index, node), context, &effects)
+        }
+    }
+
+    /// Publishes the records whose backoff or rate limit has ended.
+    package mutating func publishWhatIsDue(
+        isStopping: Bool, _ context: Context, _ effects: inout LoopEffectBuffer
+    ) {
+        if !awaitingRetry.isEmpty, context.now >= retryAt {
+            let retried = awaitingRetry
+            awaitingRetry = []
+            for publication in retried { publish(publication, context, &effects) }
+        }
+        if isStopping { changedViews.liftRateLimits() }
+        if let due = changedViews.due, due <= context.now { publishChangedViews(context, &effects) }
+    }
+
+    // MARK: Results of appends
+
+    /// - Returns: what was published; nil if the token belongs to no publication.
+    package mutating func acknowledge(_ token: UInt64) -> Publication? {
+        guard let publication = inFlight.removeValue(forKey: token) else { return nil }
+        consecutiveFailures = 0
+        return publication
+    }
+
+    /// - Returns: what has failed; nil if the token belongs to no publication.
+    package mutating func fail(
+        _ token: UInt64, _ error: LogError, now: Duration, _ effects: inout LoopEffectBuffer
+    ) -> Publication? {
+        guard let publication = inFlight.removeValue(forKey: token) else { return nil }
+        if case .snapshot = publication {
+            effects.log(.warning, "a snapshot was not written: \(error)")
+        } else if case .tooLarge = error {
+            effects.log(.error, "a record could not be published and was skipped: \(error)")
+        } else {
+            // Any other error may be temporary: a topic can be restored, or a permission granted.
+            if awaitingRetry.isEmpty && now >= retryAt {
+                retryAt = now + .appendBackoff(afterFailures: consecutiveFailures)
+                effects.log(.warning, "publishing failed and will be repeated: \(error)")
+            }
+            consecutiveFailures += 1
+            scheduleRetry(of: publication)
+        }
+        return publication
+    }
+
+    private mutating func scheduleRetry(of publication: Publication) {
+        switch publication {
+        case .view(let pipeline, let node, let correlation):
+            changedViews.fail(pipeline, node, correlation, until: retryAt)
+        case .forgotten(let pipeline, let node):
+            changedViews.fail(pipeline, node, "", isForgotten: true, until: retryAt)
+        case .checkpoint(let partition):
+            let isKnown = awaitingRetry.contains {
+                if case .checkpoint(partition) = $0 { true } else { false }
+            }
+            if !isKnown { awaitingRetry.append(publication) }
+        case .command, .quarantine, .snapshot: awaitingRetry.append(publication)
+        }
+    }
+}

@@ -1,0 +1,126 @@
+internal import MusterLog
+internal import MusterRuntime
+internal import MusterValues
+
+/// Asks the log where a manager begins to read, and where the heartbeats end.
+struct InputFinder: Sendable {
+    /// A `LoopEffect.begin`.
+    struct BeginRequest: Sendable {
+        let ask: UInt64
+        let partition: Int32
+        let since: Timestamp?
+        let lookBack: Duration
+    }
+
+    let log: any EventLog
+    /// The number of partitions in the journal's header.
+    let journalPartitionCount: Int32
+
+    /// Answers several requests together, because all of them need the same heartbeats.
+    ///
+    /// - Parameter counts: the number of partitions of each topic.
+    func beginnings(_ requests: [BeginRequest], _ counts: [Topic: Int32]) async throws
+        -> [TakeoverOffsets]
+    {
+        let since = requests.compactMap(\.since).min()
+        let lookBack = requests.map(\.lookBack).max() ?? .zero
+        var heartbeatRanges: [(partition: TopicPartition, range: Range<Offset>)] = []
+        var starts = SortedMap<TopicPartition, Offset>()
+        var heardFrom: Timestamp?
+        for number in 0..<max(journalPartitionCount, counts[.heartbeats] ?? 0) {
+            let place = TopicPartition(.heartbeats, number)
+            let range = try await log.range(of: place)
+            heartbeatRanges.append((place, range))
+            let first = try await firstHeartbeat(of: place, range, since, lookBack)
+            starts[place] = first?.offset
+            if let first { heardFrom = max(heardFrom ?? first.from, first.from) }
+        }
+        if heardFrom == nil, heartbeatRanges.contains(where: { $0.range.lowerBound > .zero }) {
+            // All heartbeats have expired or are lost. The next one has to count as the end of a gap.
+            // Otherwise all other nodes would seem silent since their start.
+            heardFrom = Timestamp(milliseconds: SystemClock.wallMilliseconds()) - lookBack
+        }
+        var found: [TakeoverOffsets] = []
+        for request in requests {
+            let partition = request.partition
+            let kept = try await inputs(of: partition, counts) + heartbeatRanges
+            let end = try await log.range(of: TopicPartition(.journal, partition)).upperBound
+            found.append(
+                TakeoverOffsets(
+                    ask: request.ask, partition: partition, kept: kept, heartbeats: starts,
+                    heardFrom: heardFrom, journalEnd: end))
+        }
+        return found
+    }
+
+    /// The retained offsets of the partitions of facts and requests that belong to a journal
+    /// partition.
+    private func inputs(
+        of partition: Int32, _ counts: [Topic: Int32]
+    ) async throws -> [(partition: TopicPartition, range: Range<Offset>)] {
+        var kept: [(partition: TopicPartition, range: Range<Offset>)] = []
+        for topic in [Topic.events, .requests] {
+            let end = max(counts[topic] ?? 0, partition + 1)
+            for number in stride(from: partition, to: end, by: Int(journalPartitionCount)) {
+                let place = TopicPartition(topic, number)
+                kept.append((place, try await log.range(of: place)))
+            }
+        }
+        return kept
+    }
+
+    /// Where to start reading a partition of heartbeats, and the time from which no heartbeat is
+    /// missing; nil if the partition is empty.
+    private func firstHeartbeat(
+        of place: TopicPartition, _ range: Range<Offset>, _ since: Timestamp?, _ lookBack: Duration
+    ) async throws -> (offset: Offset, from: Timestamp)? {
+        if range.isEmpty { return nil }
+        let last = Position(place, Offset(range.upperBound.value - 1))
+        guard let newest = try await log.readOne(last)?.appended else { return nil }
+        let recent = newest - lookBack
+        let from = min(since ?? newest, recent)
+        let offset = try await log.offset(of: place, since: from) ?? range.upperBound
+        if offset == range.lowerBound {
+            // The log deletes only old heartbeats.
+            return (offset, offset == .zero ? from : recent)
+        }
+        let before = try await log.readOne(Position(place, Offset(offset.value - 1)))?.appended
+        return (offset, min(from, before ?? from))
+    }
+
+    /// Where facts and requests end, including those that an open transaction of another client
+    /// hides.
+    ///
+    /// - Parameter partition: only the inputs of this journal partition; nil for all inputs.
+    func inputEnds(of partition: Int32?) async throws(LogError) -> SortedMap<TopicPartition, Offset>
+    {
+        // No record is newer than this time, so every open transaction counts.
+        let farFuture =
+            Timestamp(milliseconds: SystemClock.wallMilliseconds()) + .seconds(24 * 60 * 60)
+        var ends = SortedMap<TopicPartition, Offset>()
+        for topic in [Topic.events, .requests] {
+            for number in try await log.partitions(of: topic)
+            where number % journalPartitionCount == partition ?? number % journalPartitionCount {
+                let place = TopicPartition(topic, number)
+                // In this order, because a transaction may end between the two answers.
+                let hidden = try await log.heldBack(place, since: farFuture)?.upperBound
+                ends[place] = max(hidden ?? .zero, try await log.range(of: place).upperBound)
+            }
+        }
+        return ends
+    }
+
+    /// Where the partitions of the heartbeats end; nil if an open transaction of another client has
+    /// hidden some of them since that moment.
+    func heartbeatEnds(
+        hiddenSince moment: Timestamp
+    ) async throws(LogError) -> SortedMap<TopicPartition, Offset>? {
+        var ends = SortedMap<TopicPartition, Offset>()
+        for number in try await log.partitions(of: .heartbeats) {
+            let place = TopicPartition(.heartbeats, number)
+            if try await log.heldBack(place, since: moment) != nil { return nil }
+            ends[place] = try await log.range(of: place).upperBound
+        }
+        return ends
+    }
+}

@@ -1,0 +1,117 @@
+internal import MusterDisk
+internal import MusterRuntime
+internal import MusterValues
+internal import Synchronization
+
+/// The files `muster-…` in the data directory of a node, which this process has locked.
+///
+/// Each call waits for the disk on a thread of its own, even if its task is cancelled. Errors are
+/// `ClientError.folder`.
+final class DataFolder: Sendable {
+    enum File: String {
+        case node = "muster-node"
+        case data = "muster-data"
+        case copy = "muster-copy"
+        case lock = "muster-lock"
+    }
+
+    private let path: String
+    private let node: NodeID
+    private let cluster: ClusterID
+    /// Nil after the release.
+    private let lock = Mutex<LocalFile?>(nil)
+
+    private static let fileBytesMax = 64 * 1024
+
+    private init(_ path: String, _ node: NodeID, _ cluster: ClusterID) {
+        (self.path, self.node, self.cluster) = (path, node, cluster)
+    }
+
+    deinit { release() }
+
+    /// Locks the directory, and creates it if necessary.
+    ///
+    /// - Throws: an error if it is in use, belongs to another node, or has a damaged identity.
+    static func open(_ path: String, of node: NodeID, in cluster: ClusterID) async throws
+        -> DataFolder
+    {
+        let folder = try await onDisk {
+            try LocalFile.makeFolder(path)
+            let folder = DataFolder(try LocalFile.resolve(path), node, cluster)
+            try folder.takeLock()
+            return folder
+        }
+        _ = try await folder.mark()
+        return folder
+    }
+
+    /// Whether a node of a cluster has used the directory.
+    static func hasIdentity(_ path: String) -> Bool {
+        LocalFile.exists("\(path)/\(File.node.rawValue)")
+    }
+
+    func release() { lock.withLock { $0.take() }?.unlock() }
+
+    /// The identity is never guessed: with a wrong disk or start, messages of a dead node could count.
+    ///
+    /// - Returns: nil if the directory has none.
+    func mark() async throws -> DiskMark? {
+        guard let line = try await read(.node) else { return nil }
+        guard let mark: DiskMark = SummedLine.decode(line[...]) else {
+            throw ClientError.folder(
+                "\(name(.node)) is damaged: restore it with the data beside it, or give the node an empty directory"
+            )
+        }
+        guard mark.cluster == cluster, mark.node == node else {
+            throw ClientError.folder(
+                "\(path) belongs to the node \(mark.node) of the cluster \(mark.cluster), not to \(node) of "
+                    + "\(cluster); correct the wrong name, or give the node another directory")
+        }
+        return mark
+    }
+
+    /// - Returns: true if the directory was emptied or replaced, or another file system is there now.
+    func lockAgainIfDisplaced() async throws -> Bool {
+        try await Self.onDisk { [self] in
+            if lock.withLock({ $0?.isDisplaced }) == false { return false }
+            release()
+            try takeLock()
+            return true
+        }
+    }
+
+    /// Nil if the file does not exist.
+    func read(_ file: File) async throws -> [UInt8]? {
+        try await Self.onDisk { [name = name(file)] in
+            try LocalFile.read(name, max: Self.fileBytesMax)
+        }
+    }
+
+    /// Durably replaces a file. After a crash, the old or the new content exists completely.
+    func replace(_ file: File, with bytes: [UInt8]) async throws {
+        try await Self.onDisk { [name = name(file)] in
+            _ = try LocalFile.replace(name, with: bytes)
+            try LocalFile.keepNames(of: name)
+        }
+    }
+
+    private func name(_ file: File) -> String { "\(path)/\(file.rawValue)" }
+
+    private func takeLock() throws(LocalProblem) {
+        let file = try LocalFile.open(name(.lock))
+        guard file.lock() else {
+            throw LocalProblem("\(path) is in use by another process: one node has one process")
+        }
+        lock.withLock { $0 = file }
+    }
+
+    private static func onDisk<Value: Sendable>(_ body: @escaping @Sendable () throws -> Value)
+        async throws -> Value
+    {
+        do {
+            return try await BlockingThread.run(body)
+        } catch {
+            throw ClientError.folder("\(error)")
+        }
+    }
+}

@@ -1,0 +1,76 @@
+internal import MusterModel
+
+extension InputMessage {
+    /// Reads the data of a message.
+    init(
+        _ type: MessageType, on topic: Topic, reading value: JSONValue
+    ) throws(JSONReadError) {
+        guard let content = Content(zero: type, on: topic) else {
+            throw value.invalid("messages of the type \(type.name) are no inputs")
+        }
+        guard let short = ShortForm(of: content), short.isForm(of: try value.object()) else {
+            try self.init(content, reading: value)
+            return
+        }
+        try self.init(short.zero, reading: value)
+    }
+
+    private init(_ zero: Content, reading value: JSONValue) throws(JSONReadError) {
+        var object = try value.object()
+        self.init(.zero, zero)
+        try visit(&object)
+        try object.finish()
+    }
+
+    /// The data of the message as JSON.
+    var json: [UInt8] {
+        var fields = self
+        return JSONWriter.document { $0.object { fields.visit(&$0) } }
+    }
+
+    /// Visits the fields of the data.
+    mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field("cluster", &cluster, "The cluster. Keys and headers do not determine it.")
+        switch content {
+        case .fact(var fact):
+            try fact.visitCase(&field)
+            field.set(&content, to: .fact(fact))
+        case .request(var request):
+            try request.visit(&field)
+            field.set(&content, to: .request(request))
+        case .heartbeat(var heartbeat):
+            try heartbeat.visit(&field)
+            field.set(&content, to: .heartbeat(heartbeat))
+        case .report(var report):
+            try report.visit(&field)
+            field.set(&content, to: .report(report))
+        }
+    }
+}
+
+extension InputMessage.Content {
+    /// The content with which reading starts; nil if the type is no input.
+    init?(zero type: MessageType, on topic: Topic) {
+        switch type {
+        case .heartbeat: self = .heartbeat(.zero)
+        case .groupObserved where topic == .heartbeats: self = .report(.zero)
+        default:
+            if let fact = Fact.cases.value(of: type.name) {
+                self = .fact(fact)
+            } else if let action = Request.Action.cases.value(of: type.name) {
+                self = .request(.zero(action))
+            } else {
+                return nil
+            }
+        }
+    }
+
+    var type: MessageType {
+        switch self {
+        case .fact(let fact): MessageType(fact)
+        case .request(let request): MessageType(request.action)
+        case .heartbeat: .heartbeat
+        case .report: .groupObserved
+        }
+    }
+}

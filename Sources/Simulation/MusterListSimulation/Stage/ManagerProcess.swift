@@ -1,0 +1,127 @@
+internal import MusterJournal
+internal import MusterLog
+internal import MusterManager
+internal import MusterModel
+internal import MusterTesting
+internal import MusterWire
+
+/// One run of a manager: the real loop, and what `ManagerSession` does around it.
+final class ManagerProcess {
+    var inbox: [LoopInput] = []
+    /// The partitions that it was last told to work on.
+    var share: Set<Int32> = []
+    /// The next call of `turn`, if one is planned.
+    var turnAt: Timestamp?
+    /// The earliest time at which its next append is written, so that its appends keep their order.
+    var landsAt = Timestamp.zero
+    var pausedUntil = Timestamp.zero
+    /// Until when it cannot reach the log.
+    var cutUntil = Timestamp.zero
+    /// It crashes instead of sending more appends than this; nil: never.
+    var appendsUntilCrash: Int?
+    var isStopping = false
+    private(set) var hasEnded = false
+
+    private let identity: ManagerIdentity
+    private var loop: ManagerLoop
+    private let started: Timestamp
+    private var reads = SortedMap<TopicPartition, Offset>()
+    /// The effects that are not yet performed. Questions wait here while the log is out of reach.
+    private var effects: [LoopEffect] = []
+
+    init(_ settings: ManagerSettings, on log: SimulatedLog, at now: Timestamp) async throws {
+        let projection = try await ProjectionLoader().load(log.memoryLog())
+        (identity, started) = (settings.identity, now)
+        loop = ManagerLoop(
+            settings: settings, reader: projection.reader, checkpoints: projection.checkpoints,
+            newest: projection.newest, now: .zero)
+        for (partition, offset) in projection.reader.positions {
+            let snapshots = TopicPartition(.snapshots, partition)
+            reads[TopicPartition(.journal, partition)] = offset
+            reads[snapshots] = log.end(of: snapshots)
+        }
+    }
+
+    /// When the loop wants its next turn, even without an input.
+    var wakeUp: Timestamp? { loop.wakeUp.map { started + $0 } }
+
+    /// The record with which a manager shows that it runs. It also tells managers the log's time.
+    var presence: NewRecord {
+        let record = ManagerRecord(
+            manager: identity.id, version: identity.version, host: "simulated", group: "managers",
+            started: started, interval: .seconds(10), partitions: share.sorted())
+        return NewRecord(record.outgoing(), 0)
+    }
+
+    func isReading(_ partition: TopicPartition) -> Bool { reads[partition] != nil }
+
+    /// Whether answers or records wait for the next turn.
+    func hasInputs(in log: SimulatedLog) -> Bool {
+        !inbox.isEmpty || !effects.isEmpty || reads.contains { $0.value < log.end(of: $0.key) }
+    }
+
+    /// Whether it has decided and published all that follows from the inputs of its partitions.
+    func isIdle(on log: SimulatedLog) -> Bool {
+        !hasInputs(in: log) && share.allSatisfy { isReading(TopicPartition(.events, $0)) }
+            && loop.unfinishedWork.isEmpty
+    }
+
+    /// Gives the loop what has arrived.
+    ///
+    /// - Parameter log: nil while it is out of reach.
+    /// - Returns: the records to append.
+    func turn(on log: SimulatedLog?, at now: Timestamp, tell: (String) -> Void) throws(ListBreach)
+        -> [(token: UInt64, record: NewRecord)]
+    {
+        var inputs = inbox
+        inbox = []
+        for (partition, offset) in reads {
+            guard let batch = log?.batch(of: partition, from: offset) else { continue }
+            reads[partition] = batch.next
+            inputs.append(.records(batch))
+        }
+        let due = effects + loop.handle(inputs, now: now - started)
+        effects = []
+        if let text = loop.violations.first { throw ListBreach(.manager, text) }
+
+        var appends: [(token: UInt64, record: NewRecord)] = []
+        for effect in due {
+            switch effect {
+            case .append(let token, let record): appends.append((token, record))
+            case .read(let partition, let offset): reads[partition] = offset
+            case .stopReading(let partition): reads[partition] = nil
+            case .writeLogLine(let line):
+                if line.level == .error { throw ListBreach(.manager, line.text) }
+                tell(line.text)
+            case .restart(let reason), .halt(let reason): throw ListBreach(.manager, reason)
+            case .ended: hasEnded = true
+            case .askJournalEnd, .askInputEnds, .begin, .check:
+                if let log { try answer(effect, from: log) } else { effects.append(effect) }
+            }
+        }
+        return appends
+    }
+
+    private func answer(_ question: LoopEffect, from log: SimulatedLog) throws(ListBreach) {
+        func inputs(_ partition: Int32) -> [TopicPartition] {
+            [TopicPartition(.events, partition), TopicPartition(.requests, partition)]
+        }
+        switch question {
+        case .askJournalEnd(let ask, let partition):
+            inbox.append(.journalEnd(ask: ask, log.end(of: TopicPartition(.journal, partition))))
+        case .askInputEnds(let partition):
+            inbox.append(.inputEnds(log.ends(of: inputs(partition)), asked: partition))
+        case .begin(let ask, let partition, let since, let lookBack):
+            let offsets = log.takeoverOffsets(
+                ask: ask, of: partition,
+                inputs: inputs(partition) + log.partitions(of: .heartbeats),
+                since: since, lookBack: lookBack)
+            inbox.append(.began(offsets))
+        case .check(let position, let hash):
+            if SHA256.hash(of: log.record(at: position)?.value ?? []) != hash {
+                throw ListBreach(.manager, "a check finds another record at \(position)")
+            }
+        case .append, .read, .stopReading, .writeLogLine, .restart, .halt, .ended: break
+        }
+    }
+}
