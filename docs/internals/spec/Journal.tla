@@ -4,9 +4,9 @@
    the same records.
 
    This model contains the topics for inputs, the journal, snapshots and commands; any number of
-   managers, each with the state of `ManagerLoop`, its `ClusterPipeline`s and its
-   `JournalReader`; the messages between them; and one agent. Actions have the names of the
-   functions in Sources/Manager/MusterManager and Sources/Domain/MusterJournal.
+   managers, each with the state of `DecisionLoop`, its `ClusterPipeline`s and its
+   `ChainReader`; the messages between them; and one agent. Actions have the names of the
+   functions in Sources/Core/MusterManagerCore and Sources/Core/MusterChain.
 
    Budget limits how often each fault occurs. These faults are possible:
 
@@ -93,7 +93,7 @@ Nothing == "nothing"
 
 Begin == [on |-> FALSE, next |-> Zero, at |-> 0, due |-> 0, outstanding |-> {}]
 
-(* `ClusterState.evolve`: a decision contains how far the inputs of each topic and partition were
+(* `ClusterFold.evolve`: a decision contains how far the inputs of each topic and partition were
    considered. This becomes `next`. *)
 NextAfter(next, considered) == Upper(next, considered)
 
@@ -714,7 +714,7 @@ WriteSnapshot(m, c) ==
        /\ managers' = [managers EXCEPT ![m].snapshot[c] = mgr.position[h]]
        /\ UNCHANGED <<inputs, journal, accepted, orphans, checkpoints, commands, agent, grown, now>>
 
-(* `ProjectionLoader.readSnapshots` and `use`: compaction may have deleted snapshots. The others
+(* `ChainLoader.readSnapshots` and `use`: compaction may have deleted snapshots. The others
    are used only if every cluster that the floor names has one. The journal is then read from the
    lowest offset of a snapshot, but not from a later offset than the floor. Records of a cluster
    before the offset of its own snapshot are ignored, because the snapshot contains their effect.
