@@ -118,7 +118,7 @@ def test_the_first_node_decides_the_kind_and_a_node_of_the_other_kind_is_told_wh
         muster.run("publish", "node-up", "--cluster", "web", "--node", "r1", *of_raft)
         muster.run("publish", "node-up", "--cluster", "web", "--node", "n2")
         muster.wait("web", "node/n1=member", "node/n2=member")
-        assert "r1 states Raft groups" in finding(muster, "nodeOutside")["cause"]
+        assert "r1 states a Raft group" in finding(muster, "nodeOutside")["cause"]
 
 
 def test_the_json_of_the_topics_has_the_fields_of_the_records():
@@ -189,7 +189,7 @@ def test_a_node_that_names_an_engine_is_of_the_other_kind():
         orders.join("n1")
         orders.publish("node-up", "r1", "--store", DISK, "--start", "1", "--engine", "etcd")
         orders.wait("orders", "node/r1=up")
-        assert "r1 states Raft" in finding(orders, "nodeOutside")["cause"]
+        assert "r1 states a Raft group or engine" in finding(orders, "nodeOutside")["cause"]
 
 
 def test_configure_tells_a_list_what_it_has_set_and_what_it_ignores():

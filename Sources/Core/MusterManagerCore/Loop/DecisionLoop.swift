@@ -195,9 +195,8 @@ package struct DecisionLoop<Decoder: InputDecoder> {
     }
 
     var leasesOfCaughtUpClusters: [Duration] {
-        let clusters = reader.clusters.span
-        return pipelines.indices.compactMap {
-            isCaughtUp($0) && clusters[$0].fold.limits != nil ? clusters[$0].fold.lease : nil
+        pipelines.indices.compactMap {
+            isCaughtUp($0) && reader.clusters[$0].fold.limits != nil ? lease($0) : nil
         }
     }
 

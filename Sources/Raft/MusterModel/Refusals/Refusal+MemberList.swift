@@ -61,6 +61,6 @@ extension Refusal {
     package static let otherKind = RefusalReason(
         .otherKind, .init("10.11", "the first node decides the kind of a cluster")
     ) { (_, node: NodeID) in
-        "\(node) states Raft groups, but this cluster is a list of members"
+        "\(node) states a Raft group or engine, but this cluster is a list of members"
     }
 }
