@@ -15,9 +15,6 @@ let results = rules + ["MusterFindings", "MusterCommandLine", "MusterViews"]
 /// What a process needs to run a manager or an agent on a log.
 let services = ["MusterLogChoice", "MusterManager", "MusterAgent"]
 
-/// Other modules get the code of these, so that the compiler can specialize their generic functions there.
-let genericModules = ["MusterValues", "MusterFormat", "MusterChain", "MusterManagerCore"]
-
 let core = [
     module("Core/MusterValues"),
     module("Core/MusterFormat", ["MusterRuntime", "MusterValues", "CSimdJSON"]),
@@ -321,10 +318,12 @@ func settings(_ name: String) -> [SwiftSetting] {
     settings += features.map { .enableUpcomingFeature($0) }
     let isOptimized = ["MusterValues", "MusterFormat", "MusterModel", "MusterWire", "MusterState"]
         .contains(name)
-    if genericModules.contains(name) {
-        let everything = ["-Xfrontend", "-enable-cmo-everything"]
-        let isAlways = isForTests() && isOptimized
-        settings.append(.unsafeFlags(everything, isAlways ? nil : .when(configuration: .release)))
+    // Other modules get the code of the JSON reader and writer, so that the compiler can specialize it there.
+    // In a release build, a second module with this option would define some symbols twice.
+    if isForTests(), ["MusterValues", "MusterFormat"].contains(name) {
+        settings.append(.unsafeFlags(["-Xfrontend", "-enable-cmo-everything"]))
+    } else if name == "MusterFormat" {
+        settings.append(.unsafeFlags(["-enable-cmo-everything"], .when(configuration: .release)))
     }
     if isForTests() {
         let whole = ["-whole-module-optimization", "-num-threads", "2"]
