@@ -121,7 +121,7 @@ class PublishingTests(unittest.TestCase):
         sample.write_text(text)
         environment = {**os.environ, "BROKERS": self.world.log.servers, "PREFIX": self.world.log.prefix, "NODE": "reader"}
         for name in ("early", "late"):
-            self.world.run("publish", "node-up", "--cluster", "orders", "--node", name, "--store", uuid.uuid4().hex)
+            self.world.run("publish", "node-up", "--cluster", "orders", "--node", name, "--store", uuid.uuid4().hex, "--groups-version", "1")
             if name == "early":
                 process = subprocess.Popen([sys.executable, sample], env=environment, stdout=subprocess.PIPE, text=True)
                 self.addCleanup(process.stdout.close)
