@@ -278,7 +278,14 @@ func module(
     let name = String(path.split(separator: "/").last ?? "")
     return .target(
         name: name, dependencies: named(uses), path: "\(root)/\(path)", exclude: exclude,
-        swiftSettings: settings(name))
+        swiftSettings: settings(name),
+        linkerSettings: name == "MusterChain" ? [sameSpecializations()] : [])
+}
+
+/// Each module with `-enable-cmo-everything` exports its specializations of shared code, such as that of
+/// `Array`. Two modules have identical ones.
+func sameSpecializations() -> LinkerSetting {
+    .unsafeFlags(["-Xlinker", "--allow-multiple-definition"], .when(configuration: .release))
 }
 
 /// - Parameter usesJemalloc: a manager passes records between threads. With this `malloc` it makes
@@ -318,11 +325,11 @@ func settings(_ name: String) -> [SwiftSetting] {
     settings += features.map { .enableUpcomingFeature($0) }
     let isOptimized = ["MusterValues", "MusterFormat", "MusterModel", "MusterWire", "MusterState"]
         .contains(name)
-    // Other modules get the code of the JSON reader and writer, so that the compiler can specialize it there.
-    // In a release build, a second module with this option would define some symbols twice.
+    // Other modules get the generic code of these, so that the compiler can specialize it there.
+    // Passed with -Xfrontend, the option would lose against the default of a release build.
     if isForTests(), ["MusterValues", "MusterFormat"].contains(name) {
         settings.append(.unsafeFlags(["-Xfrontend", "-enable-cmo-everything"]))
-    } else if name == "MusterFormat" {
+    } else if ["MusterFormat", "MusterChain", "MusterManagerCore"].contains(name) {
         settings.append(.unsafeFlags(["-enable-cmo-everything"], .when(configuration: .release)))
     }
     if isForTests() {
