@@ -132,7 +132,7 @@ public final class LocalNode: Sendable {
         let reason =
             state != nil
             ? "it has stopped before"
-            : refusal ?? "`muster why \(node.name)` tells what it waits for"
+            : refusal ?? "`muster why \(node.name) --cluster \(id)` tells what it waits for"
         throw ClientError.unavailable("\(node.name) has not left its cluster: \(reason)")
     }
 }

@@ -28,7 +28,7 @@ extension Membership.Node {
             case .down: .down
             }
         let refusal = record.refusal.map {
-            "the list refuses with the code \($0.code.rawValue), which `muster why \(record.node)` explains"
+            "the list refuses with the code \($0.code.rawValue), which `muster why \(record.node) --cluster \(record.cluster)` explains"
         }
         self.init(
             name: record.node.text, standing: Membership.Standing(record.membership),
