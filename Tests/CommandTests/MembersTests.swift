@@ -155,7 +155,13 @@ struct MembersTests {
                 "members", "--since", "1h", "--file", "forged.txt", "-o", "json")
             let rows = try #require(try run.json()["members"] as? [[String: String]])
             let forged = try #require(rows.first { $0["endReason"] == "ticket 8" })
-            #expect(run.status == 3 && forged["coveredUntil"] == forged["to"])
+            // The copy counts up to the changed record, which may hold later decisions too.
+            let record = try #require(
+                export.split(separator: "\n").first { $0.contains("ticket 7") })
+            let last = try #require(record.matches(of: /"seq":"\d+","at":"(\d+)"/).last?.1)
+            let style = Date.ISO8601FormatStyle(includingFractionalSeconds: true)
+            let end = try style.parse(try #require(forged["coveredUntil"])).timeIntervalSince1970
+            #expect(run.status == 3 && Double(last) == (end * 1000).rounded())
             #expect(rows.allSatisfy { $0["warning"]?.contains("is broken") == true })
         }
     }
