@@ -20,6 +20,9 @@ extension MemberList: ClusterFold {
 extension MemberList: ManagedState {
     package var lease: Duration { policy.lease }
     package var expectsHeartbeats: Bool { policy.expectsHeartbeats }
+    package var leaseToProve: Duration? {
+        expectsHeartbeats || !index.departing.isEmpty ? policy.lease : nil
+    }
     package var limits: TimeLimits? {
         TimeLimits(removalDelay: policy.removalDelay, shortest: policy.lease)
     }

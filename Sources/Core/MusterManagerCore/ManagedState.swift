@@ -8,6 +8,8 @@ package protocol ManagedState: ClusterFold where Decision: ManagedDecision {
     var lease: Duration { get }
     /// Whether the silence of a node means anything.
     var expectsHeartbeats: Bool { get }
+    /// The shortest lease for which the manager has to prove that the log works; nil if nothing needs a `LogProof`.
+    var leaseToProve: Duration? { get }
     /// Nil without a policy.
     var limits: TimeLimits? { get }
     /// Whether the journal says that the manager is blind.
@@ -36,6 +38,10 @@ package protocol ManagedState: ClusterFold where Decision: ManagedDecision {
 
     /// Gives the decisions from `first` on the hash of their record, which was unknown when they were applied.
     mutating func seal(from first: SequenceNumber, hash: Hash)
+}
+
+extension ManagedState {
+    package var leaseToProve: Duration? { nil }
 }
 
 /// What a manager needs to know about a decision.

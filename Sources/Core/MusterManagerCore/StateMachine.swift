@@ -99,6 +99,7 @@ package struct Turn: Sendable {
     package var at: Timestamp
     /// The present time of the log, as the manager knows it.
     package var clock: Timestamp
+    package var proof: LogProof
     package var manager: ManagerIdentity
     /// See `ManagerSettings`.
     package var allowsShortRemovalDelay: Bool

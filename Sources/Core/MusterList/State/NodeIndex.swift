@@ -17,7 +17,7 @@ package struct NodeIndex: Equatable, Sendable {
     /// The other nodes that want to join, and have no recorded refusal.
     private(set) var joining = Names()
     /// The members that are down or want to leave.
-    private(set) var departing = Names()
+    package private(set) var departing = Names()
 
     /// What the index knows of one node. The initial value stands for an unknown node.
     struct Entry {
