@@ -6,7 +6,7 @@ import PackageDescription
 /// Values, JSON and the interface of a log. They know no kind of cluster.
 let base = ["MusterRuntime", "MusterValues", "MusterFormat", "MusterLog"]
 /// The same with the messages of Raft clusters, without their rules.
-let messages = base + ["MusterModel", "MusterWire"]
+let messages = base + ["MusterList", "MusterListMessages", "MusterModel", "MusterWire"]
 /// The same with the rules and the fold of the journal.
 let rules =
     messages + ["MusterState", "MusterVerdicts", "MusterAllocator", "MusterCore", "MusterJournal"]
@@ -32,7 +32,7 @@ let core = [
 ]
 
 let domain = [
-    module("Raft/MusterModel", ["MusterValues", "MusterDeliberateBugs"]),
+    module("Raft/MusterModel", ["MusterValues", "MusterList", "MusterDeliberateBugs"]),
     module(
         "Raft/MusterWire",
         ["MusterRuntime", "MusterModel", "MusterFormat", "MusterList", "MusterListMessages"]),
@@ -72,7 +72,8 @@ let components = [
         ["MusterSafety", "MusterReports", "MusterLiveness", "MusterAdmission", "MusterPlanner"],
         ["MusterIntents", "MusterAllocator", "MusterChanges", "MusterPermits"]),
     module(
-        "Raft/Rules/MusterFindings", situation, ["MusterSafety", "MusterAllocator", "MusterCore"]),
+        "Raft/Rules/MusterFindings", situation,
+        ["MusterList", "MusterSafety", "MusterAllocator", "MusterCore"]),
 ]
 
 let logs = [

@@ -46,6 +46,10 @@ channels:
         "$ref": "#/components/messages/commandOutcomeUnknown"
       nodeDown:
         "$ref": "#/components/messages/nodeDown"
+      nodeReady:
+        "$ref": "#/components/messages/nodeReady"
+      nodeUnready:
+        "$ref": "#/components/messages/nodeUnready"
     bindings:
       kafka:
         topicConfiguration:
@@ -555,6 +559,28 @@ components:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
           "$ref": "./muster.nodeDown.v1.json"
+    nodeReady:
+      name: muster.nodeReady.v1
+      title: nodeReady
+      summary: "The node is ready for traffic again."
+      traits:
+        - "$ref": "#/components/messageTraits/cloudEvent"
+        - "$ref": "#/components/messageTraits/clusterKey"
+      payload:
+        schemaFormat: "application/schema+json;version=draft-2020-12"
+        schema:
+          "$ref": "./muster.nodeReady.v1.json"
+    nodeUnready:
+      name: muster.nodeUnready.v1
+      title: nodeUnready
+      summary: "The node is up, but not ready for traffic."
+      traits:
+        - "$ref": "#/components/messageTraits/cloudEvent"
+        - "$ref": "#/components/messageTraits/clusterKey"
+      payload:
+        schemaFormat: "application/schema+json;version=draft-2020-12"
+        schema:
+          "$ref": "./muster.nodeUnready.v1.json"
     heartbeat:
       name: muster.heartbeat.v1
       title: heartbeat

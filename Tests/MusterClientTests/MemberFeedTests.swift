@@ -80,7 +80,8 @@ struct MemberFeedTests {
         let record = try ListCommandRecord.readCopy(
             headers: event.headers, value: Array(json.utf8), reader: CloudEventReader())
         let order = CopyOrder(
-            source: NodeID(unchecked: "n1"), address: "n1:4000", store: nil, attempt: 1)
+            source: NodeID(unchecked: "n1"), address: "n1:4000", store: nil, attempt: 1,
+            overwrites: true)
         #expect(record?.command.action == .syncGroup(order))
     }
 }

@@ -37,6 +37,10 @@ enum GoldenListMessages {
         )
         (first.evidence.heartbeat, first.evidence.clock) = (Sample.time(0), Sample.time(2))
         (first.evidence.gap, first.evidence.readUpTo) = (gap, position)
+        (first.evidence.rivalHeartbeat, first.evidence.provedUntil) = (
+            Sample.time(0), Sample.time(1)
+        )
+        (first.evidence.isMarked, first.statement) = (true, statement)
         let checks: [ListCheck] = [
             .periodic, .node(Sample.n1), .removal(Sample.n1), .blindness(blindness),
             .announcements(change.version),
@@ -73,7 +77,15 @@ enum GoldenListMessages {
         let ofRequest: [ListEvent.OfRequest] = [
             .accepted, .rejected(refusal), .completed, .failed(refusal),
         ]
-        return ofNode.map { .node(Sample.n1, $0) } + ofList.map(ListEvent.list)
+        let ofStanding: [StandingChange] = [
+            .restated(node.profile), .watched(.marked), .saidReady,
+            .saidUnready(reason: "warming up"),
+            .rivalAppeared(rival), .rivalRefused, .rivalGone, .displaced(displacement), .reinstated,
+            .dataUnconfirmed, .dataConfirmed, .mayHaveNewestData, .drained(claim),
+            .drainEnded(request), .replacementRequested(replacement), .replacementEnded,
+        ]
+        return (ofNode + ofStanding.map(ListEvent.OfNode.standing)).map { .node(Sample.n1, $0) }
+            + ofList.map(ListEvent.list)
             + ofRequest.map { .request(request, $0) }
     }()
 
@@ -92,7 +104,7 @@ enum GoldenListMessages {
 
     private static let disk = Identifier(high: 3, low: 4)
     private static let order = CopyOrder(
-        source: Sample.n2, address: "n2:80", store: disk, attempt: 2)
+        source: Sample.n2, address: "n2:80", store: disk, attempt: 2, overwrites: false)
     private static let change = MemberChange(
         version: MembershipVersion(4), store: disk, address: "n1:80")
     private static let failure = CopyFailure(
@@ -107,13 +119,41 @@ enum GoldenListMessages {
         ListCommand(Sample.commandID, Sample.n1, $0)
     }
 
+    private static let mark = ProcessMark(
+        store: disk, start: Incarnation(2), process: ProcessName(unchecked: "pod-7"),
+        address: "n1:80")
+    private static let labels = (try? Labels(parsing: ["tier=gold", "rack=4"])) ?? Labels()
+    private static let place = LogPlace(partition: 1, time: Sample.time(1))
+    private static let statement = Statement(node: Sample.n1, kind: .nodeDown, mark: mark)
+    private static let displacement = Displacement(
+        by: Sample.n2, from: .disk, since: Sample.time(1))
+    private static let replacement = Replacement(
+        successor: Sample.n2, request: RequestID(unchecked: "r-1"), acceptsLoss: true)
+
+    private static let statements: Statements = {
+        var statements = Statements()
+        statements.all = [.init(statement, at: place)]
+        return statements
+    }()
+
+    private static let rival: Rival = {
+        var nodeUp = LifecycleEvent(.nodeUp, of: Sample.n1)
+        (nodeUp.address, nodeUp.blank) = ("twin:80", true)
+        var rival = Rival(nodeUp, at: place)
+        rival.isRefused = true
+        return rival
+    }()
+
     private static let node: ListedNode = {
         var node = ListedNode(Sample.n1, at: Sample.time(1))
-        (node.profile.store, node.profile.start, node.profile.role) = (
-            disk, Incarnation(2), .replica
-        )
-        (node.profile.isBlank, node.profile.keepsData) = (false, false)
-        (node.profile.address, node.profile.zone) = ("n1:80", "west")
+        (node.profile.mark, node.profile.role, node.profile.zone) = (mark, .replica, "west")
+        (node.profile.blank, node.profile.keepsData) = (false, false)
+        (node.profile.labels, node.profile.lease) = (labels, .seconds(2))
+        (node.profile.founded, node.profile.unreadyReason) = (Sample.time(0), "warming up")
+        (node.startPlace, node.statements, node.formerProcesses) = (place, statements, [mark])
+        (node.isSaidToBeDown, node.heartbeatKind, node.rival) = (true, .marked, rival)
+        (node.displacement, node.replacement, node.drains[nil]) = (displacement, replacement, claim)
+        (node.isDataGivenUp, node.isDataUnconfirmed, node.mayHaveNewestData) = (true, true, true)
         (node.liveness, node.seenUp, node.leavingSince) = (.down, Sample.time(2), Sample.time(3))
         (node.memberSince, node.isSynced, node.isExcluded, node.staysByRequest) = (
             change.version, true, true, true
@@ -147,9 +187,9 @@ enum GoldenListMessages {
                 withheld: refusal)
         ]
         list.proposals.ended = [.init(id: SequenceNumber(2), why: refusal)]
-        (list.restoredAt, list.outageEnd, list.gapHandled) = (
-            Sample.time(0), Sample.time(1), Sample.time(2)
-        )
+        (list.restoredAt, list.outageEnd) = (Sample.time(0), Sample.time(1))
+        (list.founded, list.unreplacedCount) = (Sample.time(0), 1)
+        list.earlyStatements[Sample.n1] = statements
         (list.awaitsConfirmation, list.groupReport) = (
             true, .init(node: Sample.n2, at: Sample.time(1))
         )

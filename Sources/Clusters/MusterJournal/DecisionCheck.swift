@@ -154,12 +154,15 @@ package struct DecisionCheck {
         let events = again.described.events
         if let digest = known.digest, digest != input.digest { return (events, false) }
         switch (recorded.content, again.content) {
-        case (.list(let first), .list(let second)): return (events, first.events == second.events)
+        case (.list(let first), .list(let second)):
+            return (events, first.events == second.events && first.statement == second.statement)
         case (.single, .single): return (events, events == decision.events)
         case (.list, .single): return (events, false)
         // A record of 0.46.0 has values that mean nothing to a list, so only its outcome is compared.
         case (.single, .list):
-            return (events, events.compactMap(ListEvent.init(translating:)) == known.events)
+            let outcome = events.compactMap(ListEvent.init(translating:)).map(
+                \.withDefaultsOfFormat1)
+            return (events, outcome == known.events)
         }
     }
 }

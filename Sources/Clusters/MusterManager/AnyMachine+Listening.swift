@@ -15,9 +15,7 @@ extension AnyMachine {
         guard case .heartbeat(let heartbeat) = signal,
             let state = cluster.list ?? (cluster.isKindOpen ? .zero : nil)
         else { return ofRaft }
-        let sender = heartbeat.identity
-        let stated = ListHeartbeat(
-            node: sender.node, store: sender.statedStore, start: sender.statedStart)
+        let stated = ListHeartbeat(node: heartbeat.identity.node, mark: heartbeat.mark)
         return list.hear(stated, heard, in: state, hearing) ?? ofRaft
     }
 

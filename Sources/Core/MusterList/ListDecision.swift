@@ -11,6 +11,8 @@ package struct ListDecision: Hashable, Sendable {
     package var evidence = ListEvidence()
     /// The same for each repetition of the lifecycle event that is the cause; nil for other causes.
     package var digest: UInt64?
+    /// What that event says about a process, whether it has had an effect or not; nil if it is no statement.
+    @Boxed package var statement: Statement?
     /// Who has sent the request that is the cause; nil for other causes.
     package var principal: Principal?
     /// Connects related records; empty if the cause is no input.
@@ -26,6 +28,12 @@ package struct ListDecision: Hashable, Sendable {
         self.cause = cause
         self.manager = manager
         self.events = events
+    }
+
+    /// Nil if the cause is no input.
+    var placeOfInput: LogPlace? {
+        guard case .input(let position, let appended, _) = cause else { return nil }
+        return LogPlace(position, appended: appended, decided: at)
     }
 
     /// The commands that it issues.

@@ -9,7 +9,7 @@ package enum ListEvent: Hashable, Sendable {
     /// What has happened to one node.
     package enum OfNode: Hashable, Sendable {
         // What lifecycle events say
-        indirect case cameUp(ListedNode.Profile)
+        indirect case cameUp(NodeProfile)
         case wentDown(reason: String)
         case askedToLeave(reason: String)
         case ignored(LifecycleEvent.Kind, why: IgnoreReason)
@@ -21,6 +21,8 @@ package enum ListEvent: Hashable, Sendable {
         case fellSilent(lastHeard: Timestamp)
         case returned
         case seenUp(by: Principal)
+
+        indirect case standing(StandingChange)
 
         // Joining
         case joinRequested(RequestID)
@@ -61,7 +63,7 @@ package enum ListEvent: Hashable, Sendable {
         case confirmed
         indirect case paused(Claim)
         indirect case pauseEnded(RequestID?, why: ClaimEnd.Reason)
-        /// No node was heard for more than a lease.
+        /// No node was heard for more than a lease. Only journals of 0.46.0 have it.
         case heartbeatsMissed(HeartbeatGap)
         indirect case blinded(Blindness)
         case sighted
@@ -82,7 +84,7 @@ package enum ListEvent: Hashable, Sendable {
 
     /// Why the deadline of a removal changes.
     package enum DelayReason: String, CaseIterable, Hashable, Sendable {
-        /// No node was heard for a while.
+        /// The member could not have been heard for a while.
         case gap
         /// The manager has stopped being blind.
         case thaw

@@ -8,6 +8,7 @@ package struct ListRefusal: Error, Hashable, Sendable {
     package enum Code: String, CaseIterable, Hashable, Sendable {
         // Joins and removals
         case noSource, ownData, otherData, copyFailed, notListed, excluded, lastCopy, outage
+        case newestData, beingReplaced
         // Suspensions
         case held, paused, observing, blind, restored, otherKind
         case groupsReported = "raftReported"
@@ -50,7 +51,12 @@ package struct ListRefusal: Error, Hashable, Sendable {
     static func notListed(_ node: NodeID) -> Self { Self(.notListed, node) }
     static func excluded(_ node: NodeID) -> Self { Self(.excluded, node) }
     static func lastCopy(_ node: NodeID) -> Self { Self(.lastCopy, node) }
+    static func newestData(_ node: NodeID) -> Self { Self(.newestData, node) }
     static let outage = Self(.outage)
+
+    static func beingReplaced(_ node: NodeID, by successor: NodeID) -> Self {
+        Self(.beingReplaced, nodes: [node, successor])
+    }
 
     static func otherData(_ node: NodeID, members: Int) -> Self {
         Self(.otherData, node, [Int64(members)])

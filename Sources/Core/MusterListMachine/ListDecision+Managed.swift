@@ -15,7 +15,7 @@ extension ListDecision: ManagedDecision {
     package var subjectWords: String? {
         guard case .timer(let check) = cause else { return nil }
         return switch check {
-        case .periodic: "the liveness of the nodes"
+        case .periodic: "the holds and the nodes that are gone"
         case .node(let node): "the join of \(node)"
         case .removal(let node): "the removal of \(node)"
         case .blindness: "whether the manager is cut off"

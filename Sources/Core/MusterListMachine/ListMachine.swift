@@ -7,7 +7,7 @@ package import MusterValues
 /// Runs the rules of a `MemberList` in a manager.
 ///
 /// Only a request or a deadline leads to a look at all nodes. After a lifecycle event, the machine checks
-/// the nodes that wait for something, and after a heartbeat, the node if it did not count as up.
+/// the nodes that wait for something, and after a heartbeat, the node if that is news about it.
 package struct ListMachine: StateMachine {
     /// An input with the correlation of everything that follows from it.
     package struct Input: Sendable {
@@ -21,8 +21,10 @@ package struct ListMachine: StateMachine {
     }
 
     private var heartbeats = ListHeartbeats()
-    /// What the next evaluation checks besides its usual subjects.
-    private var extraChecks: [ListCheck] = []
+    /// The nodes that the next evaluation checks besides its usual subjects.
+    private var nodesToCheck: Set<NodeID> = []
+    /// The version up to which it records that the commands are published; nil if there is nothing to record.
+    private var publishedVersion: MembershipVersion?
     private var worklist = SubjectWorklist<ListCheck, ListEvent>([])
     private var due: Timestamp?
 
@@ -39,7 +41,7 @@ package struct ListMachine: StateMachine {
     )
         -> (decision: ListDecision, then: Urge)?
     {
-        let evidence = heartbeats.evidence(for: input.content, clock: turn.clock)
+        let evidence = heartbeats.evidence(for: input.content, in: list, turn)
         let events = list.decide(input.content, given: evidence, at: turn.at).events
         if events.isEmpty { return nil }
         var decision = ListDecision(
@@ -47,6 +49,7 @@ package struct ListMachine: StateMachine {
             manager: turn.manager, events: events)
         (decision.evidence, decision.correlation) = (evidence, input.correlation)
         (decision.digest, decision.principal) = (input.content.digest, input.content.principal)
+        decision.statement = input.content.statement
         return (decision, Self.isRequest(input) || !list.isConfigured ? .full : .partial)
     }
 
@@ -68,7 +71,8 @@ package struct ListMachine: StateMachine {
         of list: MemberList, isFull: Bool, _ sight: SightChange?, deadline: Timestamp?
     ) {
         let first =
-            exchange(&extraChecks, with: []) + (sight.map { [.blindness($0.blindness)] } ?? [])
+            takeChecksOfNodes() + (publishedVersion.take().map { [.announcements($0)] } ?? [])
+            + (sight.map { [.blindness($0.blindness)] } ?? [])
         worklist = SubjectWorklist(first + (isFull ? list.allChecks : list.waitingChecks))
         // All checks together yield every deadline.
         due = isFull ? nil : deadline
@@ -77,7 +81,7 @@ package struct ListMachine: StateMachine {
     package mutating func nextDecision(in list: MemberList, _ turn: Turn) -> ListDecision? {
         while true {
             for (place, check) in zip(worklist.candidates.indices, worklist.candidates) {
-                let evidence = heartbeats.evidence(for: .check(check), clock: turn.clock)
+                let evidence = heartbeats.evidence(for: .check(check), in: list, turn)
                 let outcome = list.decide(.check(check), given: evidence, at: turn.at)
                 if let wakeUp = outcome.wakeUp { due = min(due ?? wakeUp, wakeUp) }
                 if outcome.events.isEmpty { continue }
@@ -90,8 +94,13 @@ package struct ListMachine: StateMachine {
             }
             if worklist.events.isEmpty { return nil }
             let needsAll = worklist.events.contains(where: \.needsAllChecks)
-            worklist.beginNextPass(over: needsAll ? list.allChecks : list.waitingChecks)
+            worklist.beginNextPass(
+                over: takeChecksOfNodes() + (needsAll ? list.allChecks : list.waitingChecks))
         }
+    }
+
+    private mutating func takeChecksOfNodes() -> [ListCheck] {
+        exchange(&nodesToCheck, with: []).sorted().map(ListCheck.node)
     }
 
     package mutating func noteAppended(_ decision: ListDecision) {
@@ -115,8 +124,7 @@ package struct ListMachine: StateMachine {
     {
         let published = list.announcements.prefix { !unacknowledged.contains($0.id) }
         guard let version = published.last?.version else { return .none }
-        extraChecks.removeAll { if case .announcements = $0 { true } else { false } }
-        extraChecks.append(.announcements(version))
+        publishedVersion = version
         return .partial
     }
 }
@@ -125,20 +133,26 @@ extension ListMachine: HeartbeatListener {
     package mutating func hear(
         _ heartbeat: ListHeartbeat, _ heard: Heard, in list: MemberList, _ hearing: Hearing
     ) -> Urge? {
-        guard hearing.isNew || heartbeats.unheard.contains(heartbeat.node),
-            let node = heartbeats.note(heartbeat, heard, in: list)
-        else { return nil }
+        guard hearing.isNew || heartbeats.unheard.contains(heartbeat.node) else { return nil }
+        let isNews = heartbeats.note(heartbeat, heard, in: list)
+        guard list.knows(heartbeat.node) else { return nil }
+        guard isNews, list.policy.liveness != .events else { return Urge.none }
+        nodesToCheck.insert(heartbeat.node)
         // The end of the history leads to a full evaluation.
-        guard hearing.isHistoryRead else { return Urge.none }
-        heartbeats.finishHistory(lease: list.policy.lease)
-        guard list.policy.expectsHeartbeats, node.liveness != .up else { return Urge.none }
-        guard extraChecks.count < list.nodes.all.count else { return .full }
-        extraChecks.append(.node(node.name))
-        return .partial
+        return hearing.isHistoryRead ? .partial : Urge.none
     }
 
+    /// Only the check of a node finds its next deadline, so each event that can bring that forward leads to one.
     package mutating func dropOutdatedEvidence(after decision: ListDecision, in list: MemberList) {
         heartbeats.follow(decision)
+        guard list.policy.liveness != .events else { return }
+        for case .node(let node, let event) in decision.events {
+            switch event {
+            case .cameUp, .returned, .suspected, .standing:
+                if list.expectsHeartbeats || heartbeats.hasHeard(node) { nodesToCheck.insert(node) }
+            default: break
+            }
+        }
     }
 
     package mutating func completeEvidence(in list: MemberList, isHistoryRead: Bool) {}
@@ -152,18 +166,12 @@ extension ListMachine: HeartbeatListener {
 
     package mutating func release() { self = Self() }
 
-    package mutating func beginHistory(from start: Timestamp?, lastDecisionAt: Timestamp) {
-        heartbeats.history = start.map {
-            HeartbeatHistory(completeFrom: $0, lastDecisionAt: lastDecisionAt)
-        }
-    }
+    package mutating func beginHistory(from start: Timestamp?, lastDecisionAt: Timestamp) {}
 
-    package mutating func finishHistory(in list: MemberList, summary: Never?) {
-        heartbeats.finishHistory(lease: list.policy.lease)
-    }
+    package mutating func finishHistory(in list: MemberList, summary: Never?) {}
 
     package mutating func searchForUnheardNodes(in list: MemberList, at time: Timestamp?) {
-        guard let time, list.policy.expectsHeartbeats else { return heartbeats.unheard = [] }
+        guard let time, list.expectsHeartbeats else { return heartbeats.unheard = [] }
         heartbeats.findUnheardNodes(in: list, at: time)
     }
 

@@ -19,12 +19,11 @@ extension MemberList: ClusterFold {
 
 extension MemberList: ManagedState {
     package var lease: Duration { policy.lease }
-    package var expectsHeartbeats: Bool { policy.expectsHeartbeats }
     package var leaseToProve: Duration? {
-        expectsHeartbeats || !index.departing.isEmpty ? policy.lease : nil
+        index.leases.keys.first ?? (index.departing.isEmpty ? nil : policy.lease)
     }
     package var limits: TimeLimits? {
-        TimeLimits(removalDelay: policy.removalDelay, shortest: policy.lease)
+        TimeLimits(removalDelay: policy.removalDelay, shortest: leaseToProve ?? policy.lease)
     }
     package var isBlind: Bool { blind != nil }
     package var reportLookBack: Duration { .zero }
@@ -42,6 +41,10 @@ extension MemberList: ManagedState {
 
     package func viewsChanged(by decision: ListDecision) -> [(node: NodeID, isForgotten: Bool)] {
         var changed = decision.changedViews
+        // The policy says which nodes are watched.
+        if decision.events.contains(where: \.configuresList) {
+            changed += nodeNames.map { ($0, false) }
+        }
         // The removed view may be the only one with the newest version, so another view is published again.
         if changed.contains(where: \.isForgotten), let other = nodes.all.first {
             changed.append((other.name, false))

@@ -200,6 +200,18 @@ public struct Principal: Name {
     }
 }
 
+/// What a node calls its running process, such as the id of a pod. No other process has that name.
+public struct ProcessName: Name {
+    public let text: String
+    public let prefix: UInt64
+
+    @inlinable
+    public init(unchecked text: String, prefix: UInt64) {
+        self.text = text
+        self.prefix = prefix
+    }
+}
+
 /// Tells a group from earlier and later groups with the same name. Incarnations have no order.
 public struct GroupIncarnation: Name {
     public let text: String

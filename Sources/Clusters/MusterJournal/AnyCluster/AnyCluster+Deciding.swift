@@ -94,6 +94,7 @@ extension AnyCluster {
         case .nobody: return AnyDecision(decision)
         case .list(let list, let translated):
             decision.events = list.decide(translated, given: evidence, at: moment).events
+            decision.statement = translated.statement
             return recorded(decision, on: input)
         }
     }
@@ -141,11 +142,5 @@ extension PolicyPatch {
             return false
         }
         return removalDelay < (policy ?? Policy()).lease * Policy.downLeases
-    }
-}
-
-extension ListEvent {
-    fileprivate var configuresList: Bool {
-        if case .list(.configured) = self { true } else { false }
     }
 }

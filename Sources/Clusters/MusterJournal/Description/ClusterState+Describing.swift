@@ -33,7 +33,7 @@ extension ClusterState {
     private mutating func describeControls(of list: MemberList) {
         policy = Policy(describing: list.policy)
         (pauses, trail) = (list.pauses, list.trail)
-        (restoredAt, gapHandled) = (list.restoredAt, list.gapHandled)
+        restoredAt = list.restoredAt
         blind = list.blind.map { Blind(since: $0.since, why: $0.why) }
         requests = list.answers.map { answer in
             switch answer.outcome {
@@ -66,22 +66,18 @@ extension ClusterState {
         )
         description.raftReport = list.groupReport.map { .init(node: $0.node, at: $0.at) }
         (description.hasOutage, description.memberCount) = (list.hasOutage, list.index.memberCount)
+        (description.unreplacedCount, description.founded) = (list.unreplacedCount, list.founded)
+        description.policy = list.policy
         memberList = description
     }
 
     /// The heartbeat as it enters the evidence of a reader; nil if it does not count in this cluster.
     package func admitting(_ heartbeat: Heartbeat) -> Heartbeat? {
         guard hasMemberList else { return heartbeat.isShort ? nil : heartbeat }
-        let stated = heartbeat.identity
-        guard let known = nodes[stated.node]?.identity else { return nil }
-        var profile = ListedNode.Profile()
-        (profile.store, profile.start) = (known.statedStore, known.statedStart)
-        if StatedProcess(store: stated.statedStore, start: stated.statedStart, of: profile)
-            .isOtherProcess
-        {
-            return nil
-        }
-        return Heartbeat(identity: known, boot: .unknown, copies: heartbeat.copies)
+        guard let known = nodes[heartbeat.identity.node],
+            known.listing.node?.isMeant(by: heartbeat.mark) == true
+        else { return nil }
+        return Heartbeat(identity: known.identity, boot: .unknown, copies: heartbeat.copies)
     }
 }
 
@@ -112,7 +108,7 @@ extension Listing {
     fileprivate init(describing node: ListedNode) {
         self.init()
         (memberSince, isSynced, isExcluded) = (node.memberSince, node.isSynced, node.isExcluded)
-        (failure, requests) = (node.failure, node.requests)
+        (failure, requests, self.node) = (node.failure, node.requests, node)
         copy = node.copy.map { open in
             let command = Command(describing: .syncGroup(open.order), of: node.name, at: open.since)
             return IssuedCommand(id: open.id, command: command, issued: open.since)

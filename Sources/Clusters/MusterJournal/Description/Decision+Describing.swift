@@ -48,6 +48,7 @@ extension Event {
         case .fellSilent(let heard): .node(.down(node, lastHeard: heard))
         case .returned: .node(.returned(node))
         case .seenUp(let observer): .node(.seenUp(node, by: observer))
+        case .standing(let change): .list(.standing(node, change))
 
         case .joinRequested(let request): .list(.joinRequested(node, request))
         case .joinAbandoned: .list(.joinAbandoned(node))

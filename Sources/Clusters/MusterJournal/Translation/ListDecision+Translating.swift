@@ -38,9 +38,18 @@ extension ListEvent {
         self = translated
     }
 
+    /// The event as format 1 would have had it. A list that was not told otherwise went by events alone.
+    var withDefaultsOfFormat1: ListEvent {
+        guard case .list(.configured(var policy)) = self, policy.liveness == .auto else {
+            return self
+        }
+        policy.liveness = .events
+        return .list(.configured(policy))
+    }
+
     private static func event(_ event: DescribedListEvent) -> ListEvent? {
         switch event {
-        case .noted: nil
+        case .noted, .standing: nil
         case .announced(let version): .list(.announced(version))
         case .confirmed: .list(.confirmed)
         case .cameUp(let up):

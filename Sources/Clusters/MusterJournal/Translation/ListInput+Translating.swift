@@ -31,7 +31,7 @@ extension ListInput {
             if case .nodeUp(let up) = fact, !up.groups.isEmpty || up.engine != nil {
                 self = .otherKind(event)
             } else {
-                self = .lifecycle(event, digest: input.digest)
+                self = .lifecycle(event, digest: input.digest, record: input.record)
             }
         }
     }
@@ -59,7 +59,9 @@ extension ListRequest {
         case .add(let node, let role, _, let wipe):
             .change(node, .add(role: role == .voter ? nil : role, store: wipe))
         case .replace(let node, let successor) where successor == node: .change(node, .copyAgain)
-        case .replace: onlyForRaft("add the new node, and then remove the old one")
+        case .replace(let node, let successor?): .replace(node, with: successor)
+        case .replace: onlyForRaft("name the node that takes its place")
+        case .drain(let node): .drain(node)
         case .retry(let node): .change(node, .retry)
         case .remove(let node): .change(node, .remove)
         case .cancel(let node): .change(node, .cancel)
@@ -73,7 +75,7 @@ extension ListRequest {
         case .release(let node): .release(node, id: request.permit)
         case .resume: .release(nil, id: request.permit)
         case .holdUntilBack, .holdUntilFinished, .finish, .named: noPermits
-        case .promote, .demote, .transfer, .drain, .move, .cancelMove, .place, .readdress:
+        case .promote, .demote, .transfer, .move, .cancelMove, .place, .readdress:
             onlyForRaft("a node states its role and its address when it starts")
         }
     }
@@ -86,5 +88,13 @@ extension ListRequest {
         if patch.sync == nil { new.sync = old.sync }
         if patch.joinPolicy == nil, patch.listed?.isEmpty == false { new.restrictsJoins = true }
         return .configure(new)
+    }
+}
+
+extension Input {
+    /// Nil unless it was read from the log.
+    fileprivate var record: Heard? {
+        guard case .record(let position, let appended) = source else { return nil }
+        return Heard(position: position, appended: appended)
     }
 }

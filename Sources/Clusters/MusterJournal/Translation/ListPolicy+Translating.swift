@@ -21,7 +21,7 @@ extension ListPolicy {
         replacement = Mode(sameAs: policy.replacement, otherwise: .observe)
         (restrictsJoins, listed) = (policy.joinPolicy == .listed, policy.listed)
         sync = policy.sync == .copy ? .copy : .nothing
-        expectsHeartbeats = policy.liveness == .heartbeats
+        liveness = Liveness(sameAs: policy.liveness, otherwise: .events)
         (heartbeatInterval, lease) = (policy.heartbeatInterval, policy.lease)
         (removalDelay, copyLimit) = (policy.removalDelay, policy.copyLimit)
         concurrentSyncsMax = policy.concurrentSyncsMax
@@ -40,7 +40,7 @@ extension Policy {
         replacement = Mode(sameAs: policy.replacement, otherwise: .observe)
         (joinPolicy, listed) = (policy.restrictsJoins ? .listed : .open, policy.listed)
         sync = policy.hasData ? .copy : .nothing
-        liveness = policy.expectsHeartbeats ? .heartbeats : .events
+        liveness = LivenessSource(sameAs: policy.liveness, otherwise: .events)
         (heartbeatInterval, lease) = (policy.heartbeatInterval, policy.lease)
         (removalDelay, copyLimit) = (policy.removalDelay, policy.copyLimit)
         concurrentSyncsMax = policy.concurrentSyncsMax
@@ -110,26 +110,30 @@ extension ListPolicy.Automation {
     }
 }
 
-extension ListedNode.Profile {
+extension NodeProfile {
+    /// - Parameter isBlank: true also if the node has not said it.
     init(_ identity: NodeIdentity, isBlank: Bool, role: Role, address: String, zone: String) {
         self.init()
-        (store, start) = (identity.statedStore, identity.statedStart)
-        (self.isBlank, self.role, self.address, self.zone) = (isBlank, role, address, zone)
+        mark = ProcessMark(
+            store: identity.statedStore, start: identity.statedStart, address: address)
+        (blank, self.role, self.zone) = (isBlank ? nil : false, role, zone)
     }
 
     func announcement(of node: NodeID) -> NodeUp {
         NodeUp(
-            identity: NodeIdentity(node, store: store, start: start), boot: .unknown, role: role,
-            blank: isBlank,
-            engine: nil, address: address, zone: zone, groupsVersion: 0, groups: [])
+            identity: NodeIdentity(node, store: store, start: mark.start), boot: .unknown,
+            role: role, blank: blank ?? true, engine: nil, address: address, zone: zone,
+            groupsVersion: 0, groups: [])
     }
 }
 
 extension CopyOrder {
+    /// In format 1, every copy replaces the data of its node.
     init(_ command: Command) {
         self.init(
             source: command.action.otherNode ?? command.node, address: command.address,
-            store: command.store == .unknown ? nil : command.store, attempt: command.attempt)
+            store: command.store == .unknown ? nil : command.store, attempt: command.attempt,
+            overwrites: true)
     }
 }
 

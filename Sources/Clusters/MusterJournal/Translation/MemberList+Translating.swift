@@ -7,20 +7,18 @@ extension MemberList {
     init(translating state: ClusterState) {
         self.init(id: state.id, genesis: state.head.hash)
         (head, at, next, trail) = (state.head, state.at, state.next, state.trail)
-        (version, restoredAt, gapHandled) = (
-            state.membershipVersion, state.restoredAt, state.gapHandled
-        )
+        (version, restoredAt) = (state.membershipVersion, state.restoredAt)
         isConfigured = state.policy?.membership == .events
         if let known = state.policy { policy = ListPolicy(translating: known) }
         if !isConfigured {
             // Raft's defaults say nothing about a list, and its versions were never announced.
-            policy.sync = nil
+            (policy.sync, policy.liveness) = (nil, .auto)
             policy.restrictsJoins =
                 policy.restrictsJoins
                 && (!policy.listed.isEmpty || state.kindChoice == .openToListed)
             if state.kindChoice != nil, state.forgotten.isEmpty { version = MembershipVersion(0) }
         }
-        nodes = NodeTable(state.nodes.values.map(ListedNode.init(translating:)))
+        nodes = NodeTable(state.nodes.values.map { $0.listing.node ?? ListedNode(translating: $0) })
         (pauses, forgotten) = (state.pauses, state.forgotten)
         blind = state.blind.map { Blind(since: $0.since, why: $0.why) }
         answers = state.requests.map { Answer($0.id, ListEvent.OfRequest($0.outcome)) }
@@ -32,11 +30,13 @@ extension MemberList {
         proposals.ended = state.proposalsPast.map { .init(id: $0.id, why: ListRefusal($0.why)) }
         if let description = state.memberList { take(description) }
         rebuildIndex()
+        unreplacedCount = state.memberList?.unreplacedCount ?? index.absentCount
     }
 
     private mutating func take(_ description: ListDescription) {
         origin = description.origin.map { Origin(sameAs: $0, otherwise: .empty) }
         (awaitsConfirmation, outageEnd) = (description.awaitsConfirmation, description.outageEnd)
+        (policy, founded) = (description.policy ?? policy, description.founded)
         groupReport = description.raftReport.map { GroupReport(node: $0.node, at: $0.at) }
         recentEvents = RecentEvents(oldestFirst: description.recentEvents)
         announcements = description.announcements.map { issued in
@@ -52,7 +52,7 @@ extension MemberList {
 extension ListedNode {
     fileprivate init(translating node: NodeState) {
         self.init(node.identity.node, at: node.started)
-        profile = Profile(
+        profile = NodeProfile(
             node.identity, isBlank: node.blank, role: node.role, address: node.address,
             zone: node.zone)
         (liveness, livenessSince) = (

@@ -40,6 +40,7 @@ extension GroupID: WireForm {}
 extension GroupIncarnation: WireForm {}
 extension RequestID: WireForm {}
 extension Principal: WireForm {}
+extension ProcessName: WireForm {}
 
 /// An id that has the same field in most messages.
 package protocol WireID: WireForm, Comparable {

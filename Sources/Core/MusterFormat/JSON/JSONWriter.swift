@@ -113,6 +113,17 @@ extension JSONWriter {
         needsComma = false
     }
 
+    /// The same for a name that is known only at run time.
+    package mutating func name(text: String) {
+        string(text)
+        needsComma = false
+        value(atMost: 1) { place in
+            place[0] = UInt8(ascii: ":")
+            return place + 1
+        }
+        needsComma = false
+    }
+
     /// A text.
     package mutating func string(_ text: String) {
         var text = text

@@ -12,7 +12,11 @@ package struct ListRequest: Hashable, Sendable {
         case confirm
         /// Keep automation away from a node for a while; without a node, from the whole list.
         case claim(NodeID?, lasting: Duration)
-        /// End a hold or a pause; with an id, exactly that one.
+        /// Take a node out of traffic.
+        case drain(NodeID)
+        /// Remove a member as soon as the other node is a member with the data.
+        case replace(NodeID, with: NodeID)
+        /// End a hold, a drain or a pause; with an id, exactly that one.
         case release(NodeID?, id: RequestID?)
         /// Forget a list that has no members.
         case forgetList

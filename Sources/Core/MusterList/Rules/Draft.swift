@@ -27,6 +27,26 @@ struct Draft {
         return now >= moment
     }
 
+    /// Rule 10.15: whether that time has come, and a heartbeat would have been read until then.
+    mutating func hasProvedSilence(until moment: Timestamp, lease: Duration) -> Bool {
+        guard hasReached(moment) else { return false }
+        guard let proved = evidence.provedUntil, moment > proved + lease / 2 else { return true }
+        wakeUp(at: now + lease / 4)
+        return false
+    }
+
+    /// Whether this decision has an event about the node, so that the list is out of date about it.
+    func isChanged(_ name: NodeID) -> Bool {
+        outcome.events.contains { if case .node(name, _) = $0 { true } else { false } }
+    }
+
+    /// Whether this decision has cancelled the copy to the node.
+    func endsCopy(to target: NodeID) -> Bool {
+        outcome.events.contains {
+            if case .node(target, .copyCancelled) = $0 { true } else { false }
+        }
+    }
+
     mutating func wakeUp(at moment: Timestamp) {
         outcome.wakeUp = min(outcome.wakeUp ?? moment, moment)
     }
@@ -68,24 +88,17 @@ struct Draft {
 
     /// The event that gives a member its full delay again; nil if its removal is not pending. A deadline
     /// that an operator has extended is never shortened.
-    ///
-    /// - Parameter start: the earliest beginning of the delay. It is in the future if the log's clock was set back.
-    func restartOfDelay(
-        of node: ListedNode, because why: ListEvent.DelayReason, notBefore start: Timestamp = .zero
-    ) -> ListEvent.OfNode? {
+    func restartOfDelay(of node: ListedNode, because why: ListEvent.DelayReason)
+        -> ListEvent.OfNode?
+    {
         node.removal.map {
-            .removalRescheduled(due: max($0.due, max(now, start) + policy.removalDelay), why: why)
+            .removalRescheduled(due: max($0.due, now + policy.removalDelay), why: why)
         }
     }
 
-    mutating func restartAllDelays(
-        because why: ListEvent.DelayReason, notBefore start: Timestamp = .zero,
-        where isIncluded: (ListedNode.Deadline) -> Bool = { _ in true }
-    ) {
-        for node in list.nodes.sorted(where: { $0.removal.map(isIncluded) ?? false }) {
-            guard let event = restartOfDelay(of: node, because: why, notBefore: start) else {
-                continue
-            }
+    mutating func restartAllDelays(because why: ListEvent.DelayReason) {
+        for node in list.nodes.sorted(where: { $0.removal != nil }) {
+            guard let event = restartOfDelay(of: node, because: why) else { continue }
             record(.node(node.name, event))
         }
     }

@@ -1,6 +1,6 @@
 import MusterValues
 
-/// Rules 7.7 and 7.13: holds of nodes, and pauses of the whole list. A node of nil stands for a pause.
+/// Rules 7.7, 7.13 and 10.19: holds and drains of nodes, and pauses of the whole list. A node of nil stands for a pause.
 ///
 /// `ClaimOrder` says which claim a request means. This type records the result.
 enum Holds {
@@ -18,11 +18,31 @@ enum Holds {
         }
     }
 
-    /// Ends claims. The delays that they have covered start again in full.
+    /// A drain is a claim without an end. Its owner's next one with the same name takes its place.
+    static func drain(_ name: NodeID, _ order: ClaimOrder, _ draft: inout Draft) throws(ListRefusal)
+    {
+        guard let node = draft.list.nodes[name] else { throw .unknownNode(name) }
+        do {
+            var drain = try order.claim(
+                for: Claim.lengthMax, at: draft.now, among: node.drains, beside: node.holds.all)
+            (drain.id, drain.until) = (drain.id ?? order.id, Timestamp(milliseconds: .max))
+            draft.record(.node(name, .standing(.drained(drain))))
+        } catch {
+            throw ListRefusal(error, on: name)
+        }
+    }
+
+    /// Ends claims. The delays that holds and pauses have covered start again in full.
     static func end(on node: NodeID?, id: RequestID?, _ order: ClaimOrder, _ draft: inout Draft)
         throws(ListRefusal)
     {
-        let ended = try meant(on: node, id: id, order, draft)
+        var ended = try meant(on: node, id: id, order, draft)
+        if let node, let drains = draft.list.nodes[node]?.drains.all {
+            for drain in ended where drains.contains(drain) {
+                draft.record(.node(node, .standing(.drainEnded(drain.publicID))))
+            }
+            ended.removeAll(where: drains.contains)
+        }
         if ended.isEmpty { return }
         for claim in ended { draft.record(event(ending: claim, on: node, .request)) }
         guard let node else { return draft.restartAllDelays(because: .released) }
@@ -55,7 +75,8 @@ enum Holds {
     private static func meant(on node: NodeID?, id: RequestID?, _ order: ClaimOrder, _ draft: Draft)
         throws(ListRefusal) -> [Claim]
     {
-        let all = try claims(on: node, in: draft.list).all
+        let drains = node.flatMap { draft.list.nodes[$0]?.drains.all } ?? []
+        let all = try claims(on: node, in: draft.list).all + drains
         let ended = node.flatMap { draft.list.nodes[$0]?.endedHolds } ?? EndedHolds()
         let meant: [Claim]
         do {

@@ -11,7 +11,7 @@ enum Joins {
             node.refusal?.code != .otherKind
         else { return }
         let isRequested = !node.requests.isEmpty
-        let founds = isRequested ? draft.list.index.memberCount == 0 : draft.list.origin == nil
+        let founds = draft.list.origin == nil
 
         if let refusal = draft.whole.refusalIfSuspended
             ?? (isRequested ? nil : refusalOfAutomation(draft, founds: founds))
@@ -25,10 +25,12 @@ enum Joins {
         guard draft.policy.hasData else { return draft.admit(.copied) }
 
         if let failure = node.failure, !draft.whole.hasReached(failure.retryAt) { return }
-        guard let source = freeSource(draft) else { return wait(for: .noSource(node.name), &draft) }
+        guard let source = freeSource(&draft) else {
+            return wait(for: .noSource(node.name), &draft)
+        }
         let order = CopyOrder(
             source: source, address: draft.list.nodes[source]?.profile.address ?? "",
-            store: node.profile.store, attempt: attempt(of: node))
+            store: node.profile.store, attempt: attempt(of: node), overwrites: mayOverwrite(draft))
         draft.record(.copyOrdered(order))
     }
 
@@ -60,9 +62,10 @@ enum Joins {
     private static func refusalOfAutomation(_ draft: NodeDraft, founds: Bool) -> ListRefusal? {
         let (node, policy) = (draft.node, draft.policy)
         if node.isExcluded { return .excluded(node.name) }
-        if node.isMember { return node.refusal?.code == .ownData ? node.refusal : nil }
         // This comes first, so that nobody adds an unlisted node without knowing what that overwrites.
-        if policy.hasData && !founds && !node.profile.isBlank { return .ownData(node.name) }
+        let hasOtherData = founds ? node.profile.founded != nil : node.hasOwnData
+        if policy.hasData && hasOtherData { return .ownData(node.name) }
+        if node.isMember { return nil }
         return policy.restrictsJoins && !policy.listed.contains(node.name)
             ? .notListed(node.name) : nil
     }
@@ -79,19 +82,44 @@ enum Joins {
         if draft.node.refusal != refusal { draft.record(.joinRefused(refusal)) }
     }
 
+    /// Rule 10.2. A request to replace another member says nothing about the data of this node.
+    private static func mayOverwrite(_ draft: NodeDraft) -> Bool {
+        let node = draft.node
+        return node.profile.blank == true || node.isMember && node.isDataGivenUp
+            || node.requests.contains { !draft.whole.isReplacement($0) }
+    }
+
     /// After a failure, the search begins behind the last source, so that the attempts go round all of them.
-    private static func freeSource(_ draft: NodeDraft) -> NodeID? {
-        let (name, index, policy) = (draft.name, draft.list.index, draft.policy)
-        // This decision may have cancelled the copies to and from the node.
-        let busy = index.copies.filter { $0.key != name && $0.value != name }.map(\.value)
+    private static func freeSource(_ draft: inout NodeDraft) -> NodeID? {
+        let busy = busySources(&draft)
+        let (index, policy, whole) = (draft.list.index, draft.policy, draft.whole)
         guard busy.count < policy.concurrentSyncsMax else { return nil }
+        // This decision may have taken the data from the node itself, and may have displaced others.
         func isFree(_ source: NodeID) -> Bool {
-            source != name && busy.count { $0 == source } < policy.concurrentSyncsPerSourceMax
+            !whole.isChanged(source)
+                && busy.count { $0 == source } < policy.concurrentSyncsPerSourceMax
         }
-        let failed = draft.node.failure.flatMap { index.sources.place(holding: $0.source) }
-        let sources = index.sources.keys
-        return sources.dropFirst(failed.map { $0 + 1 } ?? 0).first(where: isFree)
-            ?? sources.first(where: isFree)
+        // Rule 10.16: a node rather waits for confirmed data than copies unconfirmed data.
+        let hasConfirmed = index.sources.keys.contains { !whole.isChanged($0) }
+        let sources = hasConfirmed ? index.sources : index.unconfirmedSources
+        let failed = draft.node.failure.flatMap { sources.place(holding: $0.source) }
+        return sources.keys.dropFirst(failed.map { $0 + 1 } ?? 0).first(where: isFree)
+            ?? sources.keys.first(where: isFree)
+    }
+
+    /// Rule 10.4: the source of each open copy whose node shows that it still runs, or has only just begun.
+    private static func busySources(_ draft: inout NodeDraft) -> [NodeID] {
+        var busy: [NodeID] = []
+        for (name, source) in draft.list.index.copies where !draft.whole.endsCopy(to: name) {
+            guard let target = draft.list.nodes[name], target.liveness == .up,
+                let copy = target.copy
+            else { continue }
+            let limit = copy.since + draft.policy.copyLimit
+            if target.isWatched(under: draft.policy) || !draft.whole.hasReached(limit) {
+                busy.append(source)
+            }
+        }
+        return busy
     }
 
     private static func attempt(of node: ListedNode) -> UInt32 {

@@ -15,7 +15,7 @@ extension MemberList {
     /// |---|---|
     /// | a lifecycle event | `Lifecycle` |
     /// | a request | `Requests` |
-    /// | a check of a node | `Silence`, then `Joins` |
+    /// | a check of a node | `Silence`, then `Rivals`, `Displacements` and `Joins` |
     /// | a check of a removal | `Removals` |
     /// | the other checks | `Upkeep` |
     ///
@@ -25,9 +25,10 @@ extension MemberList {
     {
         var draft = Draft(self, evidence, at: now)
         switch input {
-        case .lifecycle(let event, let digest):
+        case .lifecycle(let event, let digest, let record):
             if digest.map(recentEvents.contains) == true { break }
-            Lifecycle.decide(event, &draft)
+            let place = record.map { LogPlace($0.position, appended: $0.appended, decided: now) }
+            Lifecycle.decide(event, at: place ?? LogPlace(partition: 0, time: now), &draft)
         case .otherKind(let event): Lifecycle.refuseOtherKind(event, &draft)
         case .opinion(let name, let observer, let isUp):
             draft.decide(about: name) { Silence.weighOpinion(of: observer, isUp: isUp, &$0) }
@@ -35,6 +36,8 @@ extension MemberList {
         case .check(.node(let name)):
             draft.decide(about: name) { node in
                 Silence.advance(&node)
+                Rivals.advance(&node)
+                Displacements.advance(&node)
                 Joins.advance(&node)
             }
         case .check(.removal(let name)): draft.decide(about: name, Removals.advance)
@@ -48,7 +51,8 @@ extension MemberList {
     /// Every check that can have a result. Removals come last, because they depend on who is still up.
     package var allChecks: [ListCheck] {
         let watched = nodes.all.lazy.filter {
-            policy.expectsHeartbeats || $0.isCandidate || $0.liveness == .suspect
+            $0.isWatched(under: policy) || $0.isCandidate || $0.liveness == .suspect
+                || $0.rival != nil
         }
         return [.periodic] + watched.map(\.name).sorted().map(ListCheck.node)
             + index.departing.keys.map(ListCheck.removal)
@@ -58,12 +62,15 @@ extension MemberList {
     /// get none either.
     package var waitingChecks: [ListCheck] {
         let queued = index.queued.keys.prefix(proposals.open.count + 1)
-        return (queued + index.joining.keys).map(ListCheck.node)
+        return (queued + index.unsettled.keys).map(ListCheck.node)
             + index.departing.keys.map(ListCheck.removal)
     }
 }
 
 extension ListEvent {
+    /// Whether it gives the list a policy.
+    package var configuresList: Bool { if case .list(.configured) = self { true } else { false } }
+
     /// Whether `allChecks` are due after a check has given this event. Otherwise `waitingChecks` are enough.
     package var needsAllChecks: Bool {
         switch self {

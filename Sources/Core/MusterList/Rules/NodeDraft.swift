@@ -19,13 +19,18 @@ struct NodeDraft {
     var policy: ListPolicy { whole.policy }
 
     /// Whether another member is up and has the data.
-    var hasOtherSource: Bool { list.index.sources.keys.contains { $0 != name } }
+    var hasOtherSource: Bool {
+        list.index.sources.keys.contains { $0 != name }
+            || list.index.unconfirmedSources.keys.contains { $0 != name }
+    }
 
     mutating func record(_ event: ListEvent.OfNode) {
         // The real id follows from the finished record.
         node.apply(event, id: CommandID(event: 0, ofDecision: list.head), at: now)
         whole.record(.node(name, event))
     }
+
+    mutating func record(_ change: StandingChange) { record(.standing(change)) }
 
     // MARK: Members
 
@@ -38,14 +43,28 @@ struct NodeDraft {
             let (store, address) = (node.profile.store, node.profile.address)
             record(.added(MemberChange(version: list.version.next, store: store, address: address)))
         }
-        for request in before.requests { whole.record(.request(request, .completed)) }
+        if how == .copied, let source = before.copy?.order.source,
+            list.nodes[source]?.isDataUnconfirmed == true
+        {
+            record(.dataUnconfirmed)
+        }
+        for request in before.requests where !whole.isReplacement(request) {
+            whole.record(.request(request, .completed))
+        }
     }
 
     mutating func remove(because why: RemovalReason) {
         endJoin(.targetGone, .notMember(name))
-        cancelCopiesFromNode()
+        cancelCopiesFromNode(.sourceGone)
+        let replacement = node.replacement
         let change = MemberChange(version: list.version.next, store: node.profile.store)
         record(.removed(change, why: why))
+        // A successor that still copies answers the request itself.
+        if let replacement, list.nodes[replacement.successor]?.isSynced == true,
+            list.isOpen(replacement.request)
+        {
+            whole.record(.request(replacement.request, .completed))
+        }
     }
 
     // MARK: Work that ends
@@ -53,12 +72,12 @@ struct NodeDraft {
     mutating func loseData(_ how: DataLoss) {
         guard policy.hasData, node.isSynced else { return }
         record(.dataLost(how))
-        cancelCopiesFromNode()
+        cancelCopiesFromNode(.sourceGone)
     }
 
     mutating func endWorkOfAbsentNode() {
         endJoin(.targetGone, .nodeDown(name))
-        cancelCopiesFromNode()
+        cancelCopiesFromNode(.sourceGone)
     }
 
     /// Ends the node's copy and its proposals, and fails its requests.
@@ -78,9 +97,10 @@ struct NodeDraft {
         for request in requests { whole.record(.request(request, .failed(refusal))) }
     }
 
-    private mutating func cancelCopiesFromNode() {
-        for (target, source) in list.index.copies where source == name {
-            whole.record(.node(target, .copyCancelled(.sourceGone)))
+    mutating func cancelCopiesFromNode(_ why: CopyEnd) {
+        for (target, source) in list.index.copies
+        where source == name && !whole.endsCopy(to: target) {
+            whole.record(.node(target, .copyCancelled(why)))
         }
     }
 

@@ -51,7 +51,7 @@ struct NodeRequest {
         if let refusal = draft.whole.refusalIfSuspended ?? refusalIfUnfit(draft.node) {
             throw refusal
         }
-        if draft.policy.hasData, draft.list.index.memberCount > 0, !draft.hasOtherSource {
+        if draft.policy.hasData, draft.list.origin != nil, !draft.hasOtherSource {
             throw .noSource(draft.name)
         }
         draft.whole.record(.request(request.id, .accepted))
@@ -61,6 +61,12 @@ struct NodeRequest {
 
     private func copyAgain(_ draft: inout NodeDraft) throws(ListRefusal) {
         guard draft.node.isMember else { throw .notMember(draft.name) }
+        // A copy of unconfirmed data must not replace the last confirmed data.
+        if !request.acceptsLoss, draft.hasOtherSource,
+            let refusal = DataTrust.refusalIfDataIsNeeded(draft)
+        {
+            throw refusal
+        }
         draft.loseData(.request)
         try add(&draft)
     }
@@ -76,12 +82,17 @@ struct NodeRequest {
     /// Rule 10.3: the data of the node counts as that of the list.
     private func adopt(_ draft: inout NodeDraft) throws(ListRefusal) {
         let (node, list) = (draft.node, draft.list)
+        if node.isDataUnconfirmed { return draft.record(.dataConfirmed) }
         if node.isSynced { return }
         if let refusal = refusalIfUnfit(node) { throw refusal }
         // A removed node has missed writes since then.
         let isOfAdoptedService = list.origin == .adopted && node.departure == nil
+        let isOnDiskOfMember =
+            node.profile.store != nil
+            && list.nodes.all.contains { $0.isSynced && $0.profile.store == node.profile.store }
         let mayHaveSameData =
-            !node.profile.isBlank && (isOfAdoptedService || list.awaitsConfirmation)
+            node.profile.blank == false
+            && (isOfAdoptedService || isOnDiskOfMember || list.awaitsConfirmation)
         let outdated =
             draft.policy.hasData && !mayHaveSameData ? list.nodes.sorted(where: \.isSynced) : []
         if !outdated.isEmpty && !request.acceptsLoss {
@@ -105,7 +116,9 @@ struct NodeRequest {
     // MARK: Removals
 
     private func remove(_ draft: inout NodeDraft) throws(ListRefusal) {
-        if !request.acceptsLoss, let refusal = Removals.refusalIfLastCopy(draft) { throw refusal }
+        if !request.acceptsLoss, let refusal = DataTrust.refusalIfDataIsNeeded(draft) {
+            throw refusal
+        }
         if draft.node.isMember {
             // An approval only lets the delay have its effect, so the node may return by itself.
             if approved != nil { return draft.remove(because: .silence) }

@@ -6,6 +6,7 @@ import MusterValues
 /// for a night. In the morning, the last two get their full delay from the start of the third.
 enum Removals {
     static func advance(_ draft: inout NodeDraft) {
+        Replacements.advance(&draft)
         guard draft.node.isMember else { return }
         if draft.node.isLeaving { return advanceLeave(&draft) }
         guard let removal = draft.node.removal else { return }
@@ -16,18 +17,20 @@ enum Removals {
                 draft.record(.removalBlocked(refusal))
             }
         } else if removal.blocked != nil || removal.since < draft.list.outageEnd ?? .zero {
-            if let event = draft.whole.restartOfDelay(of: draft.node, because: .released) {
-                draft.record(event)
-            }
-        } else if draft.whole.hasReached(removal.due), draft.mayAct(.removal) {
+            restartDelay(because: .released, &draft)
+        } else if let gap = draft.whole.evidence.gap, removal.since < min(gap.to, draft.now) {
+            restartDelay(because: .gap, &draft)
+        } else if draft.whole.hasProvedSilence(until: removal.due, lease: draft.policy.lease),
+            draft.mayAct(.removal)
+        {
             draft.remove(because: .silence)
         }
     }
 
-    /// Rule 10.7. A member that is down may never return, so only a copy that is up counts.
-    static func refusalIfLastCopy(_ draft: NodeDraft) -> ListRefusal? {
-        draft.policy.hasData && draft.node.isSynced && !draft.hasOtherSource
-            ? .lastCopy(draft.name) : nil
+    private static func restartDelay(because why: ListEvent.DelayReason, _ draft: inout NodeDraft) {
+        if let event = draft.whole.restartOfDelay(of: draft.node, because: why) {
+            draft.record(event)
+        }
     }
 
     private static func advanceLeave(_ draft: inout NodeDraft) {
@@ -40,7 +43,7 @@ enum Removals {
     }
 
     private static func refusalOfAutomation(_ draft: NodeDraft) -> ListRefusal? {
-        draft.whole.refusalIfSuspended ?? refusalIfLastCopy(draft)
+        draft.whole.refusalIfSuspended ?? DataTrust.refusalIfDataIsNeeded(draft)
             ?? draft.whole.refusalIfHeldOrPaused(draft.node)
     }
 }

@@ -45,6 +45,8 @@ enum Requests {
             if isInDoubt { draft.record(.list(.confirmed)) }
         case .claim(let node, let length):
             try Holds.begin(on: node, lasting: length, request.order, &draft)
+        case .drain(let node): try Holds.drain(node, request.order, &draft)
+        case .replace(let old, let new): try Replacements.request(request, of: old, by: new, &draft)
         case .release(let node, let id): try Holds.end(on: node, id: id, request.order, &draft)
         case .forgetList: try forgetList(&draft)
         case .dissolve: try dissolve(by: request.id, &draft)

@@ -1,6 +1,6 @@
-package import MusterValues
+import MusterValues
 
-/// Rule 10.5: what do the heartbeats of a node show?
+/// Rules 10.5 and 10.15: what do the heartbeats of a node show?
 ///
 /// ```
 ///        silent for a lease          for three leases
@@ -10,20 +10,23 @@ package import MusterValues
 ///                        a heartbeat
 /// ```
 ///
-/// Silence counts only while the node could have been heard: never from before a gap in all heartbeats,
-/// or from before a restore. Only the node itself can show that it is up.
+/// Silence counts only while the node could have been heard: not before the end of a gap or before a restore,
+/// and not beyond the manager's proof that the log works. Only the node itself can show that it is up.
 enum Silence {
     static func advance(_ draft: inout NodeDraft) {
-        let (node, lease) = (draft.node, draft.policy.lease)
+        noteKindOfHeartbeats(&draft)
+        let (node, lease) = (draft.node, draft.node.lease(under: draft.policy))
         // A suspicion runs its course, even if the policy has stopped expecting heartbeats.
-        guard draft.policy.expectsHeartbeats || node.liveness == .suspect else { return }
-        let (heard, since) = (node.lastHeard(draft.whole.evidence.heartbeat), silentSince(draft))
+        guard node.isWatched(under: draft.policy) || node.liveness == .suspect else { return }
+        let heard = node.lastHeard(draft.whole.evidence.heartbeat)
+        let since = silentSince(draft) + .milliseconds(1)
         let eventCount = draft.whole.outcome.events.count
         switch node.liveness {
-        case .up where draft.whole.hasReached(since + lease + .milliseconds(1)):
-            draft.record(.suspected(lastHeard: heard, by: nil))
+        case .up where draft.whole.hasProvedSilence(until: since + lease, lease: lease):
+            suspect(lastHeard: heard, by: nil, &draft)
         case .suspect
-        where draft.whole.hasReached(since + lease * DefaultTimes.downLeases + .milliseconds(1)):
+        where draft.whole.hasProvedSilence(
+            until: since + lease * DefaultTimes.downLeases, lease: lease):
             draft.record(.fellSilent(lastHeard: heard))
             scheduleRemoval(&draft)
         case .suspect where isHeardAgain(at: heard, draft),
@@ -42,22 +45,40 @@ enum Silence {
     /// Rule 2.7: what another node says only changes how soon a silent node is suspected or removed.
     static func weighOpinion(of observer: Principal, isUp: Bool, _ draft: inout NodeDraft) {
         let (node, policy) = (draft.node, draft.policy)
-        let heartbeat = draft.whole.evidence.heartbeat
+        let heard = node.lastHeard(draft.whole.evidence.heartbeat)
         let lateAfter = policy.heartbeatInterval * 2
         if isUp {
-            let lastSign = max(node.lastHeard(heartbeat), node.seenUp ?? .zero)
-            guard policy.expectsHeartbeats || node.removal != nil, draft.now - lastSign > lateAfter
+            let lastSign = max(heard, node.seenUp ?? .zero)
+            guard node.isWatched(under: policy) || node.removal != nil,
+                draft.now - lastSign > lateAfter
             else { return }
             draft.record(.seenUp(by: observer))
             if let event = draft.whole.restartOfDelay(of: node, because: .evidence) {
                 draft.record(event)
             }
-        } else if policy.expectsHeartbeats, node.liveness == .up {
-            let heard = node.lastHeard(heartbeat)
-            if draft.now - heard > lateAfter {
-                draft.record(.suspected(lastHeard: heard, by: observer))
+        } else if node.isWatched(under: policy), node.liveness == .up {
+            let end = max(heard, draft.whole.evidence.gap?.to ?? .zero) + lateAfter
+            if draft.whole.hasProvedSilence(until: end + .milliseconds(1), lease: lateAfter) {
+                suspect(lastHeard: heard, by: observer, &draft)
             }
         }
+    }
+
+    private static func noteKindOfHeartbeats(_ draft: inout NodeDraft) {
+        let (node, evidence) = (draft.node, draft.whole.evidence)
+        guard draft.policy.liveness != .events, let heard = evidence.heartbeat,
+            node.departure == nil || heard >= node.started,
+            node.heartbeatKind == nil || node.heartbeatKind == .anonymous && evidence.isMarked
+        else { return }
+        draft.record(.watched(evidence.isMarked ? .marked : .anonymous))
+    }
+
+    private static func suspect(
+        lastHeard: Timestamp, by observer: Principal?, _ draft: inout NodeDraft
+    ) {
+        let before = draft.node
+        draft.record(.suspected(lastHeard: lastHeard, by: observer))
+        DataTrust.noteAbsence(of: before, lastRan: lastHeard, &draft)
     }
 
     private static func silentSince(_ draft: NodeDraft) -> Timestamp {
@@ -68,13 +89,14 @@ enum Silence {
     }
 
     private static func isHeardAgain(at heard: Timestamp, _ draft: NodeDraft) -> Bool {
-        draft.now - heard <= draft.policy.lease && heard > draft.node.livenessSince
+        draft.now - heard <= draft.node.lease(under: draft.policy)
+            && heard > draft.node.livenessSince
     }
 
     /// The last heartbeat of a process can reach the log after its `nodeDown`, which is in another topic.
     private static func isTrailingHeartbeat(at heard: Timestamp, _ draft: NodeDraft) -> Bool {
         draft.node.liveness == .down
-            && heard - draft.node.livenessSince < draft.policy.heartbeatInterval
+            && heard - draft.node.livenessSince < draft.node.heartbeatInterval(under: draft.policy)
     }
 
     private static func scheduleRemoval(_ draft: inout NodeDraft) {
@@ -82,12 +104,5 @@ enum Silence {
             return
         }
         draft.record(.removalScheduled(due: draft.now + draft.policy.removalDelay))
-    }
-}
-
-extension ListedNode {
-    /// When its present process last showed that it runs.
-    package func lastHeard(_ heartbeat: Timestamp?) -> Timestamp {
-        max(started, liveness == .up ? livenessSince : started, heartbeat ?? started)
     }
 }

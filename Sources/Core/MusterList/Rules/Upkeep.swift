@@ -9,11 +9,7 @@ enum Upkeep {
     static func checkPeriodically(_ draft: inout Draft) {
         let (list, now) = (draft.list, draft.now)
         // No event leads to a look at all nodes, so the nodes that come and go meanwhile rely on this wake-up.
-        draft.wakeUp(at: now + (list.policy.expectsHeartbeats ? list.policy.lease : retention))
-        if list.policy.expectsHeartbeats, let gap = draft.evidence.gap, gap.to > list.gapHandled {
-            draft.record(.list(.heartbeatsMissed(gap)))
-            return draft.restartAllDelays(because: .gap, notBefore: gap.to) { $0.since < gap.to }
-        }
+        draft.wakeUp(at: now + retention)
         Holds.recordExpiries(&draft)
         let gone = list.nodes.sorted { mayBeForgotten($0, at: now) }
         for node in gone.prefix(forgottenPerDecisionMax) {
@@ -41,10 +37,10 @@ enum Upkeep {
         draft.record(.list(.announced(version)))
     }
 
-    /// Rule 10.8. An excluded node stays, because it would otherwise return like a new one.
+    /// Rule 10.8. An excluded or drained node stays, because it would otherwise return like a new one.
     private static func mayBeForgotten(_ node: ListedNode, at now: Timestamp) -> Bool {
         guard !node.isMember, node.liveness == .down || node.isLeaving, !node.isExcluded,
-            node.holds.all.isEmpty
+            node.holds.all.isEmpty, node.drains.all.isEmpty, node.rival == nil
         else { return false }
         return now - max(node.livenessSince, node.departure?.at ?? .zero) >= retention
     }

@@ -20,6 +20,16 @@ package struct ListPolicy: Hashable, Sendable {
         case nothing = "none"
     }
 
+    /// Which nodes are down when they send no heartbeats.
+    package enum Liveness: String, CaseIterable, Hashable, Sendable {
+        /// None.
+        case events
+        /// All.
+        case heartbeats
+        /// Those that have sent one, or have stated a lease.
+        case auto
+    }
+
     package var join = Mode.act
     package var removal = Mode.act
     package var replacement = Mode.act
@@ -28,8 +38,7 @@ package struct ListPolicy: Hashable, Sendable {
     package var listed: [NodeID] = []
     /// Nil until an operator or the founder says it. A node then copies the data.
     package var sync: Sync?
-    /// Whether a node is also down when it sends no heartbeats.
-    package var expectsHeartbeats = false
+    package var liveness = Liveness.auto
     package var heartbeatInterval = DefaultTimes.heartbeatInterval
     /// How long a heartbeat shows that its node is up.
     package var lease = DefaultTimes.lease
@@ -43,6 +52,9 @@ package struct ListPolicy: Hashable, Sendable {
     package var stallRetry = Duration.seconds(600)
     /// After so long without progress, operators are told of a copy.
     package var copyLimit = Duration.seconds(120)
+
+    /// The shortest lease that a node can state.
+    package static let leaseMin = Duration.seconds(1)
 
     package init() {}
 

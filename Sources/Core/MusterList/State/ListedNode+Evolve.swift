@@ -1,22 +1,21 @@
 import MusterValues
 
 extension ListedNode {
+    private static let formerProcessesMax = 4
+
     /// Applies an event about this node.
     ///
     /// - Parameter id: the id that a command gets if the event issues one.
     mutating func apply(_ event: ListEvent.OfNode, id: CommandID, at now: Timestamp) {
         switch event {
-        case .cameUp(let stated):
-            profile = stated
-            (liveness, livenessSince, started) = (.up, now, now)
-            (leavingSince, staysByRequest) = (nil, false)
-            (refusal, failure) = (nil, nil)
-        case .wentDown: (liveness, livenessSince) = (.down, now)
+        case .cameUp(let stated): begin(stated, at: now)
+        case .standing(let change): apply(change)
+        case .wentDown: (liveness, livenessSince, isSaidToBeDown) = (.down, now, true)
         case .askedToLeave: leavingSince = now
         case .suspected: setLiveness(.suspect, at: now)
         case .fellSilent: setLiveness(.down, at: now)
         case .returned:
-            staysByRequest = false
+            (staysByRequest, isSaidToBeDown, mayHaveNewestData) = (false, false, false)
             setLiveness(.up, at: now)
         case .seenUp: seenUp = now
 
@@ -32,7 +31,9 @@ extension ListedNode {
         case .copyFailed(let last): (copy, failure) = (nil, last)
         case .copyCancelled: copy = nil
         case .dataGained: endJoin(isSynced: true)
-        case .dataLost: isSynced = false
+        case .dataLost(let how):
+            (isSynced, isDataUnconfirmed, mayHaveNewestData) = (false, false, false)
+            if how != .otherDisk { isDataGivenUp = true }
         case .added(let change):
             endJoin(isSynced: true)
             memberSince = change.version
@@ -48,7 +49,7 @@ extension ListedNode {
         case .removalBlocked(let why): removal?.blocked = why
         case .removed(_, let why):
             endJoin(isSynced: false)
-            (memberSince, removal, staysByRequest) = (nil, nil, false)
+            (memberSince, removal, replacement, staysByRequest) = (nil, nil, nil, false)
             departure = Departure(at: now, why: why)
 
         case .held(let hold): holds[hold.id] = hold
@@ -63,6 +64,48 @@ extension ListedNode {
         }
     }
 
+    /// Precedes `cameUp`. A rival that gets the name has announced itself earlier, and ends after that event.
+    ///
+    /// - Parameter said: nil if no input has caused the event.
+    mutating func notePlaceOfStart(_ said: LogPlace?) { startPlace = said ?? rival?.place }
+
+    private mutating func begin(_ stated: NodeProfile, at now: Timestamp) {
+        let old = profile.mark
+        if old.start != nil || old.process != nil, stated.mark.relation(to: old) != .same {
+            formerProcesses = formerProcesses.suffix(Self.formerProcessesMax - 1) + [old]
+        }
+        if stated.mark.hasOtherDisk(than: old) { isDataGivenUp = false }
+        if stated.blank == true { isDataGivenUp = true }
+        if departure != nil { heartbeatKind = nil }
+        profile = stated
+        (liveness, livenessSince, started, isSaidToBeDown) = (.up, now, now, false)
+        (leavingSince, staysByRequest, mayHaveNewestData) = (nil, false, false)
+        (refusal, failure, displacement) = (nil, nil, nil)
+    }
+
+    private mutating func apply(_ change: StandingChange) {
+        switch change {
+        case .restated(let stated): profile = stated
+        case .watched(let kind): heartbeatKind = kind
+        case .saidReady: profile.unreadyReason = nil
+        case .saidUnready(let reason): profile.unreadyReason = reason
+        case .rivalAppeared(let new): rival = new
+        case .rivalRefused: rival?.isRefused = true
+        case .rivalGone: rival = nil
+        case .displaced(let new): displacement = new
+        case .reinstated:
+            displacement = nil
+            if liveness == .up { mayHaveNewestData = false }
+        case .dataUnconfirmed: isDataUnconfirmed = true
+        case .dataConfirmed: isDataUnconfirmed = false
+        case .mayHaveNewestData: mayHaveNewestData = true
+        case .drained(let drain): drains[drain.id] = drain
+        case .drainEnded(let id): drains[id] = nil
+        case .replacementRequested(let new): replacement = new
+        case .replacementEnded: replacement = nil
+        }
+    }
+
     private mutating func setLiveness(_ new: Liveness, at now: Timestamp) {
         if liveness != new { (liveness, livenessSince) = (new, now) }
     }
@@ -71,5 +114,6 @@ extension ListedNode {
         self.isSynced = isSynced
         (copy, failure, refusal, departure) = (nil, nil, nil, nil)
         (requests, isExcluded) = ([], false)
+        (isDataGivenUp, isDataUnconfirmed, mayHaveNewestData) = (false, false, false)
     }
 }

@@ -2,22 +2,6 @@ package import MusterValues
 
 /// A node that a list knows. It need not be a member.
 package struct ListedNode: Hashable, Sendable {
-    /// What a node has said about itself. A value stays until an event states another one.
-    package struct Profile: Hashable, Sendable {
-        /// The id of its disk; nil if it was never stated, like `start`.
-        package var store: StoreID?
-        /// The number of its start on that disk.
-        package var start: Incarnation?
-        /// False only if the node has said that its disk has data.
-        package var isBlank = true
-        package var keepsData = true
-        package var role = Role.voter
-        package var address = ""
-        package var zone = ""
-
-        package init() {}
-    }
-
     /// Whether a node runs.
     package enum Liveness: String, CaseIterable, Hashable, Sendable {
         case up
@@ -65,11 +49,22 @@ package struct ListedNode: Hashable, Sendable {
     }
 
     package var name: NodeID
-    package var profile = Profile()
+    package var profile = NodeProfile()
     package var liveness = Liveness.up
     package var livenessSince: Timestamp
+    /// Whether an event has made it down. Otherwise only its silence has.
+    package var isSaidToBeDown = false
+    /// Nil until it has sent a heartbeat.
+    package var heartbeatKind: HeartbeatKind?
     /// The time of its last `nodeUp`.
     package var started: Timestamp
+    /// Where the log has that event; nil if that is not known.
+    package var startPlace: LogPlace?
+    package var statements = Statements()
+    /// Its last processes that had a name or a number, oldest first.
+    package var formerProcesses: [ProcessMark] = []
+    @Boxed package var rival: Rival?
+    @Boxed package var displacement: Displacement?
     /// When another node last reported it as up; nil if none has.
     package var seenUp: Timestamp?
     /// When its present start asked to leave; nil if it has not.
@@ -79,6 +74,12 @@ package struct ListedNode: Hashable, Sendable {
     package var memberSince: MembershipVersion?
     /// Whether it is a member with the data.
     package var isSynced = false
+    /// Rule 10.2: whether a copy may overwrite what is on the disk of this member.
+    package var isDataGivenUp = false
+    /// Rule 10.16: whether it may have lost its data without saying so.
+    package var isDataUnconfirmed = false
+    /// Rule 10.17: whether it may have writes that no source has.
+    package var mayHaveNewestData = false
     /// Whether an operator has taken it out, so that it joins only by request.
     package var isExcluded = false
     /// Whether an operator has cancelled its removal. No other is planned until it was up again.
@@ -93,7 +94,10 @@ package struct ListedNode: Hashable, Sendable {
     @Boxed package var removal: Deadline?
     /// Nil for a member, and for a node that never was one.
     package var departure: Departure?
+    @Boxed package var replacement: Replacement?
 
+    /// Each has an id, and none expires.
+    package var drains = Claims()
     package var holds = Claims()
     package var endedHolds = EndedHolds()
     /// The newest decisions about it.
@@ -136,12 +140,17 @@ package struct CopyOrder: Hashable, Sendable {
     package var store: StoreID?
     /// The first attempt is 1.
     package var attempt: UInt32
+    /// Whether the node may replace data that it has.
+    package var overwrites: Bool
 
-    package init(source: NodeID, address: String, store: StoreID?, attempt: UInt32) {
+    package init(
+        source: NodeID, address: String, store: StoreID?, attempt: UInt32, overwrites: Bool
+    ) {
         self.source = source
         self.address = address
         self.store = store
         self.attempt = attempt
+        self.overwrites = overwrites
     }
 }
 

@@ -10,10 +10,12 @@ extension MemberList {
         next.advance(past: decision.cause, considered: decision.considered)
         if case .manager(.restored) = decision.cause { distrustAfterRestore() }
         if let digest = decision.digest { recentEvents.note(digest) }
+        let said = decision.placeOfInput
+        if let statement = decision.statement, let said { remember(statement, at: said) }
         for (place, event) in decision.events.enumerated() {
             switch event {
             case .node(let name, let event):
-                apply(event, to: name, id: CommandID(event: place, ofDecision: head))
+                apply(event, to: name, id: CommandID(event: place, ofDecision: head), said: said)
             case .list(let event): apply(event)
             case .request(let id, let outcome): note(Answer(id, outcome))
             }
@@ -39,26 +41,60 @@ extension MemberList {
 
     // MARK: Nodes
 
-    private mutating func apply(_ event: ListEvent.OfNode, to name: NodeID, id: CommandID) {
-        let (now, hasData, hadOutage) = (at, policy.hasData, hasOutage)
+    private mutating func apply(
+        _ event: ListEvent.OfNode, to name: NodeID, id: CommandID, said: LogPlace?
+    ) {
+        let (now, policy, hadOutage) = (at, policy, hasOutage)
         var (old, new) = (NodeIndex.Entry(), NodeIndex.Entry())
         var isKnown = false
         nodes.update(name) { node in
             isKnown = true
-            old = NodeIndex.Entry(node, hasData: hasData)
+            old = NodeIndex.Entry(node, policy)
         }
-        if case .cameUp = event, !isKnown {
-            nodes.insert(ListedNode(name, at: now))
-            forgotten.removeAll { $0 == name }
-        }
+        if case .cameUp = event, !isKnown { insert(name) }
         applyToList(event, about: name, id: id)
         nodes.update(name) { node in
+            if case .cameUp = event { node.notePlaceOfStart(said) }
             node.apply(event, id: id, at: now)
             node.trail.append(id.sequence)
-            new = NodeIndex.Entry(node, hasData: hasData)
+            new = NodeIndex.Entry(node, policy)
         }
         index.replace(old, with: new, of: name)
+        countUnreplaced(old, new)
         if hadOutage && !hasOutage { outageEnd = now }
+        if founded == nil, origin != nil { founded = now }
+    }
+
+    private mutating func insert(_ name: NodeID) {
+        var node = ListedNode(name, at: at)
+        if let early = earlyStatements[name] {
+            (node.statements, earlyStatements[name]) = (early, nil)
+        }
+        nodes.insert(node)
+        forgotten.removeAll { $0 == name }
+    }
+
+    /// Rule 10.6. A member that is added or returns makes up for one that is missing, whichever that is.
+    private mutating func countUnreplaced(_ old: NodeIndex.Entry, _ new: NodeIndex.Entry) {
+        let counted = (old: old.isMember && !old.isMissing, new: new.isMember && !new.isMissing)
+        if new.isMissing && !old.isMissing { unreplacedCount += 1 }
+        if counted.new && !counted.old { unreplacedCount -= 1 }
+        unreplacedCount = max(0, min(unreplacedCount, index.missingCount))
+    }
+
+    private mutating func remember(_ statement: Statement, at place: LogPlace) {
+        let name = statement.node
+        guard nodes[name] == nil else {
+            return nodes.update(name) { $0.statements.note(statement, at: place) }
+        }
+        earlyStatements.update(name, default: Statements()) { $0.note(statement, at: place) }
+        guard earlyStatements.count > 2 * Self.earlyStatementsMax else { return }
+        // Dropping many at once keeps the cost for each statement small.
+        let newestFirst = earlyStatements.map { ($0.value.all.last?.place.time ?? .zero, $0.key) }
+            .sorted(by: >)
+        for (_, old) in newestFirst.dropFirst(Self.earlyStatementsMax) {
+            earlyStatements[old] = nil
+        }
     }
 
     /// Applies the part of a node's event that concerns the whole list.
@@ -67,7 +103,7 @@ extension MemberList {
         switch event {
         case .dataGained(.adopted): origin = .adopted
         case .dataGained(.founded):
-            origin = nodes[name]?.profile.isBlank == false ? .adopted : .empty
+            origin = nodes[name]?.profile.blank == false ? .adopted : .empty
         case .added(let change): announce(ListCommand(id, name, .addMember(change)), change)
         case .removed(let change, _): announce(ListCommand(id, name, .removeMember(change)), change)
         case .reportedGroups: groupReport = GroupReport(node: name, at: at)
@@ -82,7 +118,8 @@ extension MemberList {
             forgotten.removeAll { $0 == name }
             if forgotten.count == Self.memoryMax { forgotten.removeFirst() }
             forgotten.append(name)
-        case .cameUp, .wentDown, .askedToLeave, .ignored, .suspected, .fellSilent, .returned,
+        case .cameUp, .standing, .wentDown, .askedToLeave, .ignored, .suspected, .fellSilent,
+            .returned,
             .seenUp, .joinRequested, .joinAbandoned, .joinRefused, .leaveRefused, .excluded,
             .copyOrdered, .copyFailed, .copyCancelled, .dataGained(.copied), .dataLost,
             .removalScheduled, .removalRescheduled, .removalCancelled, .removalBlocked, .held,
@@ -105,13 +142,13 @@ extension MemberList {
             // This only keeps Muster's own books, and explains nothing.
             return announcements.removeAll { $0.version ?? published <= published }
         case .configured(let new):
-            let hadData = policy.hasData
             (policy, isConfigured) = (new, true)
-            if new.hasData != hadData { rebuildIndex() }
+            rebuildIndex()
+            unreplacedCount = min(unreplacedCount, index.missingCount)
         case .confirmed: (awaitsConfirmation, groupReport) = (false, nil)
         case .paused(let pause): pauses[pause.id] = pause
         case .pauseEnded(let id, _): pauses[id] = nil
-        case .heartbeatsMissed(let gap): gapHandled = max(gapHandled, gap.to)
+        case .heartbeatsMissed: break
         case .blinded(let why): blind = Blind(since: at, why: why)
         case .sighted: blind = nil
         case .ended: isConfigured = false
@@ -134,7 +171,7 @@ extension MemberList {
     private mutating func distrustAfterRestore() {
         let milliseconds = min(UInt64(clamping: at.milliseconds), .max / 2000)
         version = max(version.next, MembershipVersion(milliseconds * 1000))
-        (restoredAt, gapHandled) = (at, max(gapHandled, at))
+        restoredAt = at
         (awaitsConfirmation, announcements) = (true, [])
         let (now, earliest) = (at, at + policy.removalDelay)
         for name in nodes.all.map(\.name) {

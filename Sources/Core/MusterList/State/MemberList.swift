@@ -15,7 +15,8 @@ package import MusterValues
 /// - A decision adds or removes at most one member, and announces that with the next version.
 /// - A node has the data only if it is the founder, has finished its open copy, or was adopted.
 /// - The source of an open copy has had the data, and has not been down, since the copy was ordered.
-/// - A member with the data goes only while another one is up, unless a request accepts the loss.
+/// - A member with the data goes only while a source is left that has its writes, unless a request accepts the loss.
+/// - A name belongs to one process. An address and a disk belong to one node, and all others with it are displaced.
 package struct MemberList: Equatable, Sendable {
     /// Where the data of a list comes from.
     package enum Origin: String, CaseIterable, Hashable, Sendable {
@@ -73,8 +74,12 @@ package struct MemberList: Equatable, Sendable {
     package var nodes = NodeTable()
     /// It follows from the nodes and the policy. After setting these, call `rebuildIndex`.
     package internal(set) var index = NodeIndex()
-    /// Nil until the list is founded.
+    /// Nil until the list is founded, like `founded`.
     package var origin: Origin?
+    /// It tells this list from one with the same name in another log. A restore keeps it.
+    package var founded: Timestamp?
+    /// Rule 10.9: what was said about nodes whose `nodeUp` may be read later.
+    package var earlyStatements = SortedMap<NodeID, Statements>()
 
     package var pauses = Claims()
     package var proposals = Proposals()
@@ -85,10 +90,10 @@ package struct MemberList: Equatable, Sendable {
     /// It suspends all changes; nil if there is none.
     package var groupReport: GroupReport?
     package var blind: Blind?
+    /// Rule 10.6: how many missing members no added one has replaced.
+    package var unreplacedCount = 0
     /// When enough members were up again after the last outage; nil if there was none.
     package var outageEnd: Timestamp?
-    /// The end of the newest time without any heartbeat that a decision has recorded.
-    package var gapHandled = Timestamp.zero
 
     package var recentEvents = RecentEvents()
     /// The last requests, oldest first.
@@ -102,6 +107,8 @@ package struct MemberList: Equatable, Sendable {
 
     /// So many requests and forgotten nodes are remembered.
     static let memoryMax = 1024
+    /// The statements about so many unknown nodes are remembered.
+    static let earlyStatementsMax = 4096
 
     /// - Parameter genesis: the hash that the first record of the cluster extends.
     package init(id: ClusterID, genesis: Hash) {
@@ -110,13 +117,20 @@ package struct MemberList: Equatable, Sendable {
     }
 
     /// Call it after the nodes or the policy were set otherwise than by an event.
-    package mutating func rebuildIndex() { index = NodeIndex(nodes, hasData: policy.hasData) }
+    package mutating func rebuildIndex() { index = NodeIndex(nodes, policy) }
 
     /// Rule 10.6: whether so many members are not up that none is removed for that.
     package var hasOutage: Bool {
-        guard index.absentCount > 0 else { return false }
-        return policy.hasData
-            ? index.absentCount * 2 > index.memberCount : index.absentCount == index.memberCount
+        let upCount = index.memberCount - index.absentCount
+        return index.absentCount > 0 && (upCount == 0 || unreplacedCount > upCount)
+    }
+
+    /// Whether the silence of some node can mean anything.
+    package var expectsHeartbeats: Bool { policy.liveness == .heartbeats || !index.leases.isEmpty }
+
+    /// The statements about a node, which the list need not know.
+    func statements(about name: NodeID) -> Statements {
+        nodes[name]?.statements ?? earlyStatements[name] ?? Statements()
     }
 
     /// The commands that a new manager has to publish again.
@@ -129,7 +143,7 @@ package struct MemberList: Equatable, Sendable {
 
     /// Whether the index agrees with the nodes, and each open copy has a source.
     package var isConsistent: Bool {
-        index == NodeIndex(nodes, hasData: policy.hasData)
+        index == NodeIndex(nodes, policy)
             && index.copies.values.allSatisfy { source in
                 nodes[source].map { $0.isSynced && $0.liveness != .down } ?? false
             }

@@ -8,55 +8,111 @@ package struct NodeIndex: Equatable, Sendable {
     package private(set) var memberCount = 0
     /// The number of members that are not up.
     package private(set) var absentCount = 0
-    /// The members that are up and have the data. Empty in a list without data.
-    package private(set) var sources = Names()
+    /// The number of those that count as missing in rule 10.6, unless they were replaced.
+    private(set) var missingCount = 0
+    /// How many watched nodes have each lease. Nodes that are down and no members are left out.
+    package private(set) var leases = SortedMap<Duration, Int>()
+    /// The sources whose data is confirmed, and the others. Both are empty in a list without data.
+    private(set) var sources = Names()
+    private(set) var unconfirmedSources = Names()
     /// The source of each open copy, by its target.
     package private(set) var copies = SortedMap<NodeID, NodeID>()
     /// The nodes that wait only for a free source.
     private(set) var queued = Names()
-    /// The other nodes that want to join, and have no recorded refusal.
-    private(set) var joining = Names()
-    /// The members that are down or want to leave.
+    /// The nodes that have a rival, or want to join and have no recorded refusal.
+    private(set) var unsettled = Names()
+    /// The members that are down, want to leave, or are to be replaced.
     package private(set) var departing = Names()
+    /// The nodes that have each address and each disk, and are not displaced. Only old journals give several.
+    private(set) var atAddress = Holders<String>()
+    private(set) var onDisk = Holders<StoreID>()
 
-    /// What the index knows of one node. The initial value stands for an unknown node.
-    struct Entry {
-        fileprivate var isMember = false
-        fileprivate var isAbsent = false
-        fileprivate var isSource = false
-        fileprivate var copiesFrom: NodeID?
-        fileprivate var isQueued = false
-        fileprivate var isJoining = false
-        fileprivate var isDeparting = false
+    /// The names that belong to each key, in order.
+    struct Holders<Key: Hashable & Sendable>: Equatable, Sendable {
+        private var names: [Key: [NodeID]] = [:]
 
-        init() {}
+        subscript(key: Key?) -> [NodeID] { key.flatMap { names[$0] } ?? [] }
 
-        init(_ node: ListedNode, hasData: Bool) {
-            isMember = node.isMember
-            isAbsent = isMember && node.liveness != .up
-            isSource = hasData && node.isSynced && node.liveness == .up
-            copiesFrom = node.copy?.order.source
-            isQueued = node.waitsForSource
-            isJoining = node.isCandidate && node.refusal == nil && copiesFrom == nil
-            isDeparting = isMember && (node.liveness == .down || node.isLeaving)
+        fileprivate mutating func move(_ node: NodeID, from old: Key?, to new: Key?) {
+            if let old {
+                names[old]?.removeAll { $0 == node }
+                if names[old]?.isEmpty == true { names[old] = nil }
+            }
+            guard let new else { return }
+            let place = names[new]?.lastIndex { $0 < node }.map { $0 + 1 } ?? 0
+            names[new, default: []].insert(node, at: place)
         }
     }
 
-    init(_ nodes: NodeTable = NodeTable(), hasData: Bool = true) {
-        // In this order, each name goes to the end of its set.
-        for node in nodes.sorted() {
-            replace(Entry(), with: Entry(node, hasData: hasData), of: node.name)
+    /// What the index knows of one node. The initial value stands for an unknown node.
+    struct Entry {
+        private(set) var isMember = false
+        fileprivate var isAbsent = false
+        private(set) var isMissing = false
+        fileprivate var lease: Duration?
+        fileprivate var isSource = false
+        fileprivate var isUnconfirmedSource = false
+        fileprivate var copiesFrom: NodeID?
+        fileprivate var isQueued = false
+        fileprivate var isUnsettled = false
+        fileprivate var isDeparting = false
+        fileprivate var address: String?
+        fileprivate var disk: StoreID?
+
+        init() {}
+
+        init(_ node: ListedNode, _ policy: ListPolicy) {
+            isMember = node.isMember
+            isAbsent = isMember && node.liveness != .up
+            isMissing = isAbsent && (policy.hasData || node.isSilent)
+            if node.isWatched(under: policy), isMember || node.liveness != .down {
+                lease = node.lease(under: policy)
+            }
+            if policy.hasData, node.isSource {
+                (isSource, isUnconfirmedSource) = (!node.isDataUnconfirmed, node.isDataUnconfirmed)
+            }
+            copiesFrom = node.copy?.order.source
+            isQueued = node.waitsForSource
+            isUnsettled =
+                node.rival != nil || node.isCandidate && node.refusal == nil && copiesFrom == nil
+            isDeparting =
+                isMember && (node.liveness == .down || node.isLeaving || node.replacement != nil)
+            if node.displacement == nil, isMember || node.liveness != .down && !node.isLeaving {
+                address = node.profile.address.isEmpty ? nil : node.profile.address
+                disk = policy.hasData ? node.profile.store : nil
+            }
         }
+    }
+
+    init(_ nodes: NodeTable = NodeTable(), _ policy: ListPolicy = ListPolicy()) {
+        // In this order, each name goes to the end of its set.
+        for node in nodes.sorted() { replace(Entry(), with: Entry(node, policy), of: node.name) }
     }
 
     /// Takes note of a change of one node.
     mutating func replace(_ old: Entry, with new: Entry, of node: NodeID) {
         if old.isMember != new.isMember { memberCount += new.isMember ? 1 : -1 }
         if old.isAbsent != new.isAbsent { absentCount += new.isAbsent ? 1 : -1 }
+        if old.isMissing != new.isMissing { missingCount += new.isMissing ? 1 : -1 }
+        if old.lease != new.lease {
+            count(old.lease, -1)
+            count(new.lease, 1)
+        }
         if old.isSource != new.isSource { sources[node] = new.isSource ? true : nil }
+        if old.isUnconfirmedSource != new.isUnconfirmedSource {
+            unconfirmedSources[node] = new.isUnconfirmedSource ? true : nil
+        }
         if old.copiesFrom != new.copiesFrom { copies[node] = new.copiesFrom }
         if old.isQueued != new.isQueued { queued[node] = new.isQueued ? true : nil }
-        if old.isJoining != new.isJoining { joining[node] = new.isJoining ? true : nil }
+        if old.isUnsettled != new.isUnsettled { unsettled[node] = new.isUnsettled ? true : nil }
         if old.isDeparting != new.isDeparting { departing[node] = new.isDeparting ? true : nil }
+        if old.address != new.address { atAddress.move(node, from: old.address, to: new.address) }
+        if old.disk != new.disk { onDisk.move(node, from: old.disk, to: new.disk) }
+    }
+
+    private mutating func count(_ lease: Duration?, _ change: Int) {
+        guard let lease else { return }
+        let count = (leases[lease] ?? 0) + change
+        leases[lease] = count == 0 ? nil : count
     }
 }

@@ -126,6 +126,10 @@ extension ListBatch.Entry: WireObject {
             "digest", &decision.digest,
             "A hash of the source, id, type and node of a lifecycle event. Its repetitions have no effect."
         )
+        try field(
+            "statement", &decision.statement,
+            "What that event says about a process. The list remembers it, because the nodeUp of that process may be read later."
+        )
         try field("principal", &decision.principal, "Who asked for it; absent if nobody did.")
         try field(
             "correlation", &decision.correlation, default: "", "The correlation of the input.")
@@ -138,7 +142,12 @@ extension ListEvidence: WireObject {
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try field("heartbeat", &heartbeat, "The time of the node's last heartbeat.")
-        try field("gap", &gap, "The newest time of more than a lease without any heartbeat.")
+        try field(
+            "marked", &isMarked, default: false,
+            "Whether its heartbeats say something about their process.")
+        try field("rivalHeartbeat", &rivalHeartbeat, "The time of its rival's last heartbeat.")
+        try field("gap", &gap, "The newest time in which the node could not have been heard.")
+        try field("provedUntil", &provedUntil, "The log is proved to have worked until then.")
         try field("readUpTo", &readUpTo, "The newest heartbeat that the manager had read.")
         try field("clock", &clock, "The time of the log when the manager read the request.")
     }
@@ -154,7 +163,7 @@ extension ListCheck: WireUnion {
         switch self {
         case .periodic:
             field.kind(
-                "periodic", "Gaps in the heartbeats, expired claims, and nodes that are gone.")
+                "periodic", "Expired claims, and nodes that are gone.")
         case .node(var node):
             try field.kind("node", &node, "The heartbeats and the join of a node.")
             field.set(&self, to: .node(node))

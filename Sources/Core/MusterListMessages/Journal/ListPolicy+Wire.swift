@@ -19,7 +19,7 @@ extension ListPolicy: WireObject {
             "sync", &sync,
             "Whether a node copies the data first; absent until somebody says it, and it then does."
         )
-        try field("expectsHeartbeats", &expectsHeartbeats, "Whether a silent node is down.")
+        try field("liveness", &liveness, "Which nodes are down when they are silent.")
         try field(
             "heartbeatInterval", &heartbeatInterval,
             "The interval between the heartbeats of a node.")
@@ -57,20 +57,23 @@ extension ListRefusal: WireObject {
     }
 }
 
-extension ListedNode.Profile: WireObject {
+extension NodeProfile: WireObject {
     package static var zero: Self { Self() }
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
-        try field("store", &store, "Its disk; absent if it has stated none.")
-        try field("start", &start, "The number of its start; absent if it has stated none.")
-        try field("blank", &isBlank, default: true, "False if it has said that its disk has data.")
+        try mark.visit(&field)
+        try field("blank", &blank, "Whether its disk has no data; absent if that is unknown.")
         try field("keepsData", &keepsData, default: true, "False if it never keeps any data.")
         try field("role", &role, default: .voter, "A label for the service.")
-        try field("address", &address, default: "", "Its address.")
         try field("zone", &zone, default: "", "Its failure domain.")
+        try field("labels", &labels, default: .zero, "Its labels.")
+        try field("lease", &lease, "The lease that it has stated.")
+        try field("founded", &founded, "When the list was founded whose data it has.")
+        try field("unready", &unreadyReason, "Why it is not ready, in its words; absent if it is.")
     }
 }
 
+extension ListPolicy.Liveness: WireWord { package static let words = JSONWords<Self>() }
 extension ListPolicy.Automation: WireWord { package static let words = JSONWords<Self>() }
 extension ListPolicy.Mode: WireWord { package static let words = JSONWords<Self>() }
 extension ListPolicy.Sync: WireWord { package static let words = JSONWords<Self>() }

@@ -3,17 +3,18 @@ import MusterList
 import MusterValues
 
 extension ListEvent.OfNode {
-    static let all: [Self] = [
-        .cameUp(.zero), .wentDown(reason: ""), .askedToLeave(reason: ""),
-        .ignored(.zero, why: .zero), .reportedGroups, .suspected(lastHeard: .zero, by: nil),
-        .fellSilent(lastHeard: .zero), .returned, .seenUp(by: .zero), .joinRequested(.zero),
-        .joinAbandoned, .joinRefused(.zero), .excluded, .copyOrdered(.zero), .copyFailed(.zero),
-        .copyCancelled(.zero), .dataGained(.zero), .dataLost(.zero), .added(.zero),
-        .removalScheduled(due: .zero), .removalRescheduled(due: .zero, why: .zero),
-        .removalCancelled(why: .zero), .removalBlocked(.zero), .leaveRefused(.zero),
-        .removed(.zero, why: .zero), .forgotten, .held(.zero), .holdEnded(nil, why: .zero),
-        .proposed(.zero, withheld: nil), .proposalEnded(.zero, why: nil),
-    ]
+    static let all: [Self] =
+        [
+            .cameUp(.zero), .wentDown(reason: ""), .askedToLeave(reason: ""),
+            .ignored(.zero, why: .zero), .reportedGroups, .suspected(lastHeard: .zero, by: nil),
+            .fellSilent(lastHeard: .zero), .returned, .seenUp(by: .zero), .joinRequested(.zero),
+            .joinAbandoned, .joinRefused(.zero), .excluded, .copyOrdered(.zero), .copyFailed(.zero),
+            .copyCancelled(.zero), .dataGained(.zero), .dataLost(.zero), .added(.zero),
+            .removalScheduled(due: .zero), .removalRescheduled(due: .zero, why: .zero),
+            .removalCancelled(why: .zero), .removalBlocked(.zero), .leaveRefused(.zero),
+            .removed(.zero, why: .zero), .forgotten, .held(.zero), .holdEnded(nil, why: .zero),
+            .proposed(.zero, withheld: nil), .proposalEnded(.zero, why: nil),
+        ] + StandingChange.all.map(Self.standing)
 
     mutating func visitCase<V: FieldVisitor>(of node: inout NodeID, _ field: inout V) throws(V
         .Failure)
@@ -30,6 +31,9 @@ extension ListEvent.OfNode {
             try visitRemoval(of: &node, &field)
         case .held, .holdEnded, .proposed, .proposalEnded:
             try visitControl(of: &node, &field)
+        case .standing(var change):
+            try change.visitCase(of: &node, &field)
+            field.set(&self, to: .standing(change))
         }
     }
 

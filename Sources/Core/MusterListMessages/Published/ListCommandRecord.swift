@@ -82,7 +82,9 @@ extension ListCommand.Action: WireUnion {
 }
 
 extension CopyOrder: WireObject {
-    package static var zero: Self { Self(source: .zero, address: "", store: nil, attempt: 0) }
+    package static var zero: Self {
+        Self(source: .zero, address: "", store: nil, attempt: 0, overwrites: true)
+    }
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try field("source", &source, "The member from which the data is copied.")
@@ -90,6 +92,9 @@ extension CopyOrder: WireObject {
         try field(
             "store", &store, "The disk of the node that copies; absent if it has stated none.")
         try field("attempt", &attempt, "The number of the attempt, from 1.")
+        try field(
+            "overwrite", keeping: &overwrites,
+            "If false, a node that has data copies nothing, and sends nodeUp with blank: false.")
     }
 }
 

@@ -13,6 +13,7 @@ package struct ListMemberRecord: Hashable, Sendable {
     package var at: Timestamp
     package var store: StoreID?
     package var start: Incarnation?
+    package var process: ProcessName?
     package var role: Role
     package var membership: Membership
     package var liveness: ListedNode.Liveness
@@ -25,16 +26,37 @@ package struct ListMemberRecord: Hashable, Sendable {
     package var version: MembershipVersion
     package var memberSince: MembershipVersion?
     package var isSynced: Bool
+    /// Nil if it is ready for traffic.
+    package var notReady: NotReady?
+    package var labels: Labels
+    /// Whether its silence counts.
+    package var isWatched: Bool
+    /// When the list was founded; nil before that.
+    package var founded: Timestamp?
+    @Boxed package var rival: RivalProcess?
+
+    /// A process that waits for the name of the node.
+    package struct RivalProcess: Hashable, Sendable {
+        package var mark: ProcessMark
+        /// Whether the node was heard since.
+        package var isRefused: Bool
+    }
 
     package init(_ known: ListedNode, in list: MemberList) {
         (cluster, node, sequence, at) = (list.id, known.name, list.head.sequence, list.at)
-        (store, start, role) = (known.profile.store, known.profile.start, known.profile.role)
-        (address, zone) = (known.profile.address, known.profile.zone)
+        let profile = known.profile
+        (store, start, process) = (profile.store, profile.mark.start, profile.mark.process)
+        (role, address, zone, labels) = (
+            profile.role, profile.address, profile.zone, profile.labels
+        )
         (membership, liveness, livenessSince) = (
             known.membership, known.liveness, known.livenessSince
         )
         (removalDue, refusal) = (known.removal?.due, known.refusalInEffect)
         (version, memberSince, isSynced) = (list.version, known.memberSince, known.isSynced)
+        (notReady, isWatched) = (known.notReady, known.isWatched(under: list.policy))
+        founded = list.founded
+        rival = known.rival.map { RivalProcess(mark: $0.mark, isRefused: $0.isRefused) }
     }
 
     /// The record for the log.
@@ -70,5 +92,35 @@ extension ListMemberRecord: WireObject {
             "The version that has added the node; absent if it is no member. It orders the members."
         )
         try field("synced", &isSynced, "Whether it is a member with the data.")
+        var isReady = notReady == nil
+        try field("ready", keeping: &isReady, "Whether it may get traffic.")
+        try field("notReady", &notReady, "Why it may not; absent if it is ready.")
+        let reason = notReady ?? notReadyByOlderFields
+        field.set(&notReady, to: reason)
+        try field("labels", &labels, default: .zero, "Its labels.")
+        try field("process", &process, "The name of its process; absent if it has stated none.")
+        try field("watched", &isWatched, default: false, "Whether it is down when it is silent.")
+        try field(
+            "founded", &founded,
+            "When the list was founded. It tells the list from one with the same name in another log."
+        )
+        try field("rival", &rival, "Another process that waits for this name.")
+    }
+
+    /// Stored records of 0.46.0 do not say whether a node is ready.
+    private var notReadyByOlderFields: NotReady? {
+        if memberSince == nil { return .notMember }
+        if liveness == .down { return .down }
+        if !isSynced { return .notSynced }
+        return liveness == .up ? nil : .silent
+    }
+}
+
+extension ListMemberRecord.RivalProcess: WireObject {
+    package static var zero: Self { Self(mark: .zero, isRefused: false) }
+
+    package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try mark.visit(&field)
+        try field("refused", &isRefused, "Whether the node was heard since, and keeps its name.")
     }
 }

@@ -41,9 +41,15 @@ extension MemberList: WireObject {
         try field("groupReport", &groupReport, "The report of groups that suspends all changes.")
         try field("blind", &blind, "Present while the manager may be missing heartbeats.")
         try field("outageEnd", &outageEnd, "When the last outage of many members has ended.")
+        var unreplaced = UInt32(clamping: unreplacedCount)
         try field(
-            "gapHandled", &gapHandled, default: .zero,
-            "The end of the newest recorded gap in all heartbeats.")
+            "unreplaced", &unreplaced, default: 0,
+            "How many missing members no added one has replaced.")
+        field.set(&unreplacedCount, to: Int(unreplaced))
+        try field("founded", &founded, "When the list was founded.")
+        try field(
+            "earlyStatements", &earlyStatements, default: .zero,
+            "The last events about nodes whose nodeUp may be read later.")
         var digests = recentEvents.oldestFirst
         try field(
             "recentEvents", &digests, default: [],

@@ -1,3 +1,4 @@
+internal import MusterList
 internal import MusterModel
 
 /// The events of a list of members in words, and the rules behind them.
@@ -27,10 +28,44 @@ enum ListSentences {
         case .memberRemoved(let command, let why):
             "\(command.node) is removed \(words(why))" + version(of: command)
         case .announced(let version): "the topic commands has all changes up to version \(version)"
+        case .standing(let node, let change): sentence(change, of: node)
         case .raftReported(let node):
             "changes are suspended: " + Refusal.raftReported(node).sentence
         case .confirmed: "the list of members is confirmed"
         }
+    }
+
+    private static func sentence(_ change: StandingChange, of node: NodeID) -> String {
+        switch change {
+        case .restated: "\(node) has changed what it says about itself"
+        case .watched: "\(node) sends heartbeats, so its silence counts"
+        case .saidReady: "\(node) says that it is ready"
+        case .saidUnready(let reason): "\(node) says that it is not ready" + Narrator.quoted(reason)
+        case .rivalAppeared(let rival):
+            "another process\(words(rival.mark)) starts with the name \(node), and waits"
+        case .rivalRefused: "\(node) is still heard, so the other process does not get its name"
+        case .rivalGone: "no other process waits for the name \(node)"
+        case .displaced(let displacement):
+            "\(displacement.by) has the \(displacement.from.rawValue) of \(node), which is no source and not ready"
+        case .reinstated: "\(node) is heard, and has its address and its disk again"
+        case .dataUnconfirmed: "nothing confirms that \(node) has the data"
+        case .dataConfirmed: "the data of \(node) is confirmed"
+        case .mayHaveNewestData: "\(node) may have writes that no running member has"
+        case .drained(let drain): "\(node) is drained by \(drain.label)"
+        case .drainEnded: "a drain of \(node) has ended"
+        case .replacementRequested(let replacement):
+            "\(node) is removed as soon as \(replacement.successor) is a member"
+        case .replacementEnded: "the replacement of \(node) is given up"
+        }
+    }
+
+    /// What tells a process from others, as a part of a sentence. It is empty, or begins with a space.
+    static func words(_ mark: ProcessMark) -> String {
+        let parts = [
+            mark.process.map { "called \($0)" }, mark.address.isEmpty ? nil : "at \(mark.address)",
+            mark.store.map { "on the disk \($0)" },
+        ]
+        return parts.compactMap { $0.map { " " + $0 } }.joined()
     }
 
     static func sentence(_ event: LifecycleEvent) -> String {
@@ -38,6 +73,8 @@ enum ListSentences {
         case .nodeUp: "\(event.node) is reported as up"
         case .nodeDown: "\(event.node) is reported as down"
         case .nodeLeaving: "\(event.node) asks to be removed"
+        case .nodeReady: "\(event.node) says that it is ready"
+        case .nodeUnready: "\(event.node) says that it is not ready" + Narrator.quoted(event.reason)
         case .synced: "\(event.node) has finished its copy"
         case .syncFailed: "\(event.node) could not copy the data" + Narrator.quoted(event.reason)
         }
@@ -67,8 +104,24 @@ enum ListSentences {
         case .node(.down):
             "a node that is silent for \(Policy.downLeases) leases is down" + values.of(\.lease)
                 + "; rule 10.5"
+        case .list(.standing(_, let change)): rule(change)
         case .list(.ignored): "late and repeated events have no effect; rule 10.9"
         default: nil
+        }
+    }
+
+    private static func rule(_ change: StandingChange) -> String? {
+        switch change {
+        case .watched: "a node that has sent a heartbeat is down when it stops that; rule 10.5"
+        case .rivalAppeared, .rivalRefused:
+            "a name belongs to the process that is still heard; rule 10.13"
+        case .displaced, .reinstated: "an address and a disk belong to one running node; rule 10.14"
+        case .dataUnconfirmed:
+            "a restart without store and blank may have lost the data, which its copies then lack too; rule 10.16"
+        case .mayHaveNewestData: "only a person gives up the member that has run last; rule 10.17"
+        case .restated, .saidReady, .saidUnready, .rivalGone, .dataConfirmed, .drained, .drainEnded,
+            .replacementRequested, .replacementEnded:
+            nil
         }
     }
 
@@ -89,7 +142,9 @@ enum ListSentences {
         switch why {
         case .unknownNode: "the node has not been reported as up"
         case .otherProcess:
-            "it is about another disk or an earlier start; a disk that was rolled back needs a new id"
+            "it is about another process or an earlier start; a disk that was rolled back needs a new id"
+        case .endedProcess: "that process has ended; a new one needs a new start or process name"
+        case .outdated: "the log has a later event about the node"
         case .nothingNew: "that was known"
         case .noOpenCopy: "no copy is open"
         case .otherCommand: "it names another command than the open copy"
@@ -99,6 +154,7 @@ enum ListSentences {
     private static func words(_ why: CopyEnd) -> String {
         switch why {
         case .sourceGone: "its source is down, removed or without the data"
+        case .sourceRestarted: "its source has started again"
         case .targetGone: "the node is down or leaves"
         case .targetRestarted: "the node has started again"
         case .request: "somebody asked for that"

@@ -87,7 +87,8 @@ struct MessageForms {
                 event.keepsData = call.flag("no-data") ? false : nil
                 event.role = isGiven("role", call) ? PublishCommands.role(call) : nil
                 (event.address, event.zone) = (call.text("address"), call.text("zone"))
-            case .nodeDown, .nodeLeaving: event.reason = call.text("reason") ?? ""
+            case .nodeReady: break
+            case .nodeDown, .nodeLeaving, .nodeUnready: event.reason = call.text("reason") ?? ""
             case .synced: event.command = try PublishCommands.commandID(call)
             case .syncFailed:
                 (event.command, event.reason) = (

@@ -1,3 +1,5 @@
+package import MusterList
+
 /// An event of a list of members, as journal format 1 stores it, and as views show it.
 package enum DescribedListEvent: Hashable, Sendable {
     /// A lifecycle event was read. Its repetitions have the same digest.
@@ -24,6 +26,9 @@ package enum DescribedListEvent: Hashable, Sendable {
     /// The topic `commands` has all announcements up to this version.
     case announced(MembershipVersion)
 
+    /// Only views have this event; format 1 does not.
+    case standing(NodeID, StandingChange)
+
     case raftReported(NodeID)
     /// An operator has confirmed the list, which ends a suspension.
     case confirmed
@@ -38,7 +43,7 @@ package enum DescribedListEvent: Hashable, Sendable {
         case .ignored(let node, _, _), .wentDown(let node, _), .joinRequested(let node, _),
             .joinAbandoned(let node), .excluded(let node), .copyFailed(let node, _),
             .copyCancelled(let node, _), .dataGained(let node, _), .dataLost(let node, _),
-            .raftReported(let node):
+            .raftReported(let node), .standing(let node, _):
             node
         }
     }

@@ -31,6 +31,15 @@ extension LifecycleEvent {
     }
 }
 
+extension Heartbeat {
+    /// The process that it is from, as a list tells them apart.
+    package var mark: ProcessMark {
+        ProcessMark(
+            store: identity.statedStore, start: identity.statedStart, process: process,
+            address: address)
+    }
+}
+
 extension NodeIdentity {
     /// An identity in which zeros stand for what nobody has stated. No agent has these zeros.
     package init(_ node: NodeID, store: StoreID? = nil, start: Incarnation? = nil) {

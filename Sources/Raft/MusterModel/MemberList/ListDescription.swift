@@ -1,3 +1,5 @@
+package import MusterList
+
 /// What a `ClusterState` says about a list of members, beyond what every cluster has.
 ///
 /// Views and findings read every cluster as a `ClusterState`. For a list, that is a description of its own
@@ -17,8 +19,11 @@ package struct ListDescription: Equatable, Sendable {
     package var announcements: [IssuedCommand] = []
     /// Whether so many members are not up that none is removed for that. It is not stored.
     package var hasOutage = false
-    /// It is not stored either.
+    /// The remaining values are not stored either. `MemberList` explains them.
     package var memberCount = 0
+    package var unreplacedCount: Int?
+    package var founded: Timestamp?
+    package var policy: ListPolicy?
 
     /// Who has reported a Raft group, and when.
     package struct RaftReport: Equatable, Sendable {

@@ -1,3 +1,5 @@
+package import MusterList
+
 /// The part of one node in a `MemberList`.
 package struct Listing: Hashable, Sendable {
     /// The version that has added the node, which orders the members; nil if it is no member.
@@ -14,6 +16,9 @@ package struct Listing: Hashable, Sendable {
     package var isExcluded = false
     /// Its removal; nil for a member, and for a node that never was one.
     package var departure: Tombstone?
+
+    /// The node as its list has it. It is not stored, so it is nil in a snapshot of 0.46.0, and in a Raft cluster.
+    @Boxed package var node: ListedNode?
 
     package init() {}
 

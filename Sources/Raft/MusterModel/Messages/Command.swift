@@ -25,6 +25,8 @@ package struct Command: Hashable, Sendable {
     package var version: MembershipVersion?
     /// In a `MemberList`: the address of the added node, or of the source of a copy. It may be empty.
     package var address = ""
+    /// In a `MemberList`: whether a copy may replace data that the node has; nil for other commands.
+    package var overwrites: Bool?
 
     /// The kind of command.
     package enum Action: Hashable, Sendable {

@@ -136,6 +136,9 @@ package struct Heartbeat: Hashable, Sendable {
     @Boxed package var answer: StopAnswer?
     /// Whether the message lacks a part of the identity. Only a cluster with a `MemberList` accepts that.
     package var isShort = false
+    /// What the short form says about its process, like `address`; nil if nothing.
+    package var process: ProcessName?
+    package var address = ""
 
     package init(identity: NodeIdentity, boot: BootID, copies: [CopyProgress]) {
         self.identity = identity

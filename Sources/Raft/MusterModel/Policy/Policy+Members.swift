@@ -172,7 +172,7 @@ extension Policy {
         ),
         .init(
             "liveness", .choice(.liveness(\.liveness)), isAlwaysWritten: false,
-            "With membership from events, what shows that a node is down: an event, or also missing heartbeats."
+            "With membership from events, what shows that a node is down: an event, or also missing heartbeats. With auto, which a new list has, heartbeats count for the nodes that send them."
         ),
         .init(
             "sync", .choice(.sync(\.sync)), isAlwaysWritten: false,

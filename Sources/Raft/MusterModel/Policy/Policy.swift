@@ -31,6 +31,8 @@ package struct Policy: Hashable, Sendable {
         case events
         /// Also its silence.
         case heartbeats
+        /// Also its silence, once it has sent a heartbeat. A new list begins with this.
+        case auto
     }
 
     /// Whether a node of a `MemberList` copies data before it becomes a member.

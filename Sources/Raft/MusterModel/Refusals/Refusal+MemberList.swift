@@ -30,7 +30,7 @@ extension Refusal {
         .outage,
         .init(
             "10.6",
-            "no member is removed for being down while more than half are; without data, while all are"
+            "no member is removed for being down while more are missing than up, and not replaced"
         )
     ) { _ in "too many members are down" }
 
@@ -39,6 +39,18 @@ extension Refusal {
         .init("10.7", "the last member with the data stays, unless a person accepts the loss"),
         override: .protected
     ) { (_, node: NodeID) in "no member with the data is up besides \(node)" }
+
+    package static let newestData = RefusalReason(
+        .newestData,
+        .init("10.17", "the member that has run last stays, unless a person accepts the loss"),
+        override: .protected
+    ) { (_, node: NodeID) in
+        "\(node) has run after the members that are up now, and may have newer data than they have"
+    }
+
+    package static let beingReplaced = RefusalReason(
+        .beingReplaced, .init("10.20", "a member has one successor")
+    ) { (_, node: NodeID, successor: NodeID) in "\(successor) is already replacing \(node)" }
 
     package static let excluded = RefusalReason(
         .excluded, .init("10.8", "a node that an operator has taken out returns only by request")

@@ -146,6 +146,8 @@ extension Refusal.Code {
         case .copyFailed: Refusal.copyFailed
         case .onlyForRaft: Refusal.onlyForRaft
         case .otherKind: Refusal.otherKind
+        case .newestData: Refusal.newestData
+        case .beingReplaced: Refusal.beingReplaced
         }
     }
 }

@@ -73,7 +73,7 @@ package struct Refusal: Hashable, Sendable {
         case notReported, wrongPermit, permitEnded, nameTaken, unclearClaim
         // A list of members
         case noSource, ownData, otherData, outage, lastCopy, excluded, restored, raftReported
-        case copyFailed, onlyForRaft, otherKind
+        case copyFailed, onlyForRaft, otherKind, newestData, beingReplaced
     }
 }
 

@@ -85,12 +85,7 @@ extension MessageType {
         var builder = SchemaBuilder(shapes)
         var message = InputMessage(.zero, content)
         message.visit(&builder)
-        if case .fact(.nodeUp) = content {
-            var keepsData: Bool?
-            builder(
-                "keepsData", &keepsData,
-                "In a list of members: false if the node never keeps any data.")
-        }
+        describeFieldsOfLists(in: content, &builder)
         if let short = ShortForm(of: content) {
             let names = short.fullMembers.map { "\($0)" }
             builder.makeOptional(
@@ -98,5 +93,24 @@ extension MessageType {
                 remark: "A Raft cluster also requires \(names.joined(separator: ", ")).")
         }
         return builder
+    }
+
+    /// Adds what only the short form of a message has.
+    private func describeFieldsOfLists(
+        in content: InputMessage.Content, _ builder: inout SchemaBuilder
+    ) {
+        var event = LifecycleEvent(.nodeUp, of: .zero)
+        let aboutProcess: StaticString =
+            "In a list of members: a name of its process that no other one has."
+        switch content {
+        case .heartbeat(var heartbeat): heartbeat.visitMarkInList(&builder)
+        case .fact(.nodeUp):
+            builder("process", &event.process, aboutProcess)
+            event.visitStartInList(&builder)
+        case .fact(.nodeLeaving), .fact(.synced), .fact(.syncFailed):
+            builder("process", &event.process, aboutProcess)
+            builder("address", &event.address.asAddress, "In a list of members: its address.")
+        case .fact, .request, .report: break
+        }
     }
 }

@@ -12,6 +12,8 @@ extension Fact: WireUnion {
         .syncFailed(.zero, group: .zero, reason: "", retryable: false), .commandSucceeded(.zero),
         .commandFailed(.zero, .zero), .commandOutcomeUnknown(.zero),
         .lifecycle(LifecycleEvent(.nodeDown, of: .zero)),
+        .lifecycle(LifecycleEvent(.nodeReady, of: .zero)),
+        .lifecycle(LifecycleEvent(.nodeUnready, of: .zero)),
     ])
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {

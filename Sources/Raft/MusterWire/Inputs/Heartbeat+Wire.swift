@@ -26,6 +26,15 @@ extension Heartbeat: WireObject {
         try field("store", &identity.store, default: .unknown, "Its disk.")
         try field("start", &identity.start, default: .zero, "Its incarnation.")
         try field("copies", &copies, default: [], "The copy to the node in progress.")
+        try visitMarkInList(&field)
+    }
+
+    /// The fields that only a list of members reads.
+    mutating func visitMarkInList<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field("process", &process, "In a list of members: the name of its process.")
+        try field(
+            "address", &address, default: "",
+            "In a list of members: its address. A heartbeat from another address does not count.")
     }
 }
 

@@ -49,7 +49,8 @@ extension NodeUp: WireObject {
             "engine", &engine,
             "The cluster of the data on the disk; absent if it is blank or the engine has no cluster id."
         )
-        try field("address", &address, default: "", "The address for people and executors.")
+        try field(
+            "address", &address.asAddress, default: .zero, "The address for people and executors.")
         try field("zone", &zone, default: "", "The failure domain.")
         try field(
             "groupsVersion", &groupsVersion,

@@ -1,15 +1,18 @@
+import MusterList
+import MusterListMessages
 package import MusterModel
 
 extension DescribedListEvent: EventPart {
-    static let all: [Self] = [
-        .noted(digest: 0), .ignored(.zero, .zero, why: .zero), .cameUp(.zero),
-        .wentDown(.zero, reason: ""),
-        .joinRequested(.zero, .zero), .joinAbandoned(.zero), .excluded(.zero),
-        .copyOrdered(.zero), .copyFailed(.zero, .zero), .copyCancelled(.zero, why: .zero),
-        .dataGained(.zero, how: .zero), .dataLost(.zero, how: .zero),
-        .memberAdded(.zero), .memberRemoved(.zero, why: .zero), .announced(.zero),
-        .raftReported(.zero), .confirmed,
-    ]
+    static let all: [Self] =
+        [
+            .noted(digest: 0), .ignored(.zero, .zero, why: .zero), .cameUp(.zero),
+            .wentDown(.zero, reason: ""),
+            .joinRequested(.zero, .zero), .joinAbandoned(.zero), .excluded(.zero),
+            .copyOrdered(.zero), .copyFailed(.zero, .zero), .copyCancelled(.zero, why: .zero),
+            .dataGained(.zero, how: .zero), .dataLost(.zero, how: .zero),
+            .memberAdded(.zero), .memberRemoved(.zero, why: .zero), .announced(.zero),
+            .raftReported(.zero), .confirmed,
+        ] + StandingChange.all.map { .standing(.zero, $0) }
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         switch self {
@@ -35,6 +38,9 @@ extension DescribedListEvent: EventPart {
                 "raftReported", &node,
                 "The node reports a Raft group. The list of members does not change.")
             field.set(&self, to: .raftReported(node))
+        case .standing(var node, var change):
+            try change.visitCase(of: &node, &field)
+            field.set(&self, to: .standing(node, change))
         case .confirmed:
             field.kind("listConfirmed", "An operator has confirmed the list of members.")
         }

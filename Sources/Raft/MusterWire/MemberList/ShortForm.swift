@@ -63,20 +63,26 @@ struct ShortForm {
         let form = InputMessage.Content(zero: message.type, on: message.topic).flatMap(
             Self.init(of:))
         let member = form?.missingMember(in: try data.object())
-        return RaftObjection(missingMember: member?.description, isStructured: isStructured)
+        let kind: LifecycleEvent.Kind? =
+            if case .fact(.lifecycle(let event)) = message.content { event.kind } else { nil }
+        return RaftObjection(
+            kind: kind, missingMember: member?.description, isStructured: isStructured)
     }
 }
 
 /// Why a Raft cluster refuses a message in its short form. The sentence is made only if one does.
 package struct RaftObjection: Hashable, Sendable {
-    /// Nil for a `nodeDown`, which has no full form.
+    /// Nil for a heartbeat.
+    fileprivate let kind: LifecycleEvent.Kind?
+    /// Nil for a message without a full form, such as `nodeDown`.
     fileprivate let missingMember: String?
     fileprivate let isStructured: Bool
 
     package var error: JSONReadError {
         let reason = "this is a Raft cluster, and only a list of members accepts that"
         guard let missingMember else {
-            return JSONReadError(sentence: "the event is a nodeDown; \(reason)")
+            return JSONReadError(
+                sentence: "the event is a \(kind?.rawValue ?? "heartbeat"); \(reason)")
         }
         return JSONReadError(
             sentence: "the field \"\(missingMember)\" is missing; \(reason)",

@@ -38,6 +38,9 @@ extension Command: WireObject {
             "address", &address, default: "",
             "With membership from events: the address of the added node, or of the source of a copy."
         )
+        try field(
+            "overwrite", &overwrites,
+            "With membership from events: whether a copy may replace data that the node has.")
     }
 }
 

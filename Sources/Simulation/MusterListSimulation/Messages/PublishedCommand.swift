@@ -9,6 +9,10 @@ package struct PublishedCommand: Sendable {
     package var source: String?
     package var address: String?
     package var version: UInt64?
+    package var mayOverwrite: Bool
+    /// The disk and the process of the node, if the command names them.
+    var store: String?
+    var process: String?
     package var appended: Timestamp
 
     init(_ data: inout JSONObject, appended: Timestamp) throws(JSONReadError) {
@@ -18,6 +22,9 @@ package struct PublishedCommand: Sendable {
         source = try data.optionalText("source")
         address = try data.optionalText("address")
         version = try data.optionalNumber("version")
+        mayOverwrite = try data.member("overwrite")?.bool() ?? false
+        store = try data.optionalText("store")
+        process = try data.optionalText("process")
         self.appended = appended
     }
 

@@ -8,10 +8,18 @@ package struct PublishedNode: Sendable {
     package var version: UInt64
     package var memberSince: UInt64?
     package var isSynced: Bool
+    package var liveness: String
+    /// Why it is not ready; nil if it is.
+    package var notReady: String?
+    /// The process that has the name.
+    package var holder: NamedProcess
+    /// The process that waits for the name.
+    package var rival: NamedProcess?
+    package var isRivalRefused = false
+    package var labels: [String: String] = [:]
     package var appended: Timestamp
     private let membership: String
-    private let liveness: String
-    private let labels: [String?]
+    private let details: [String?]
 
     init(_ data: inout JSONObject, appended: Timestamp) throws(JSONReadError) {
         node = try data.required("node").string()
@@ -21,7 +29,17 @@ package struct PublishedNode: Sendable {
         isSynced = try data.member("synced")?.bool() ?? false
         membership = try data.required("membership").string()
         liveness = try data.required("liveness").string()
-        labels = [
+        let isReady = try data.required("ready").bool()
+        notReady = isReady ? nil : try data.required("notReady").string()
+        holder = try NamedProcess(&data)
+        if var other = try data.member("rival")?.object() {
+            rival = try NamedProcess(&other)
+            isRivalRefused = try other.member("refused")?.bool() ?? false
+        }
+        for (name, value) in try data.member("labels")?.object().members ?? [] {
+            labels[name.string] = try value.string()
+        }
+        details = [
             try data.optionalText("address").map { "address \($0)" },
             try data.optionalText("role").flatMap { $0 == "voter" ? nil : "role \($0)" },
             try data.optionalText("zone").map { "zone \($0)" },
@@ -30,6 +48,7 @@ package struct PublishedNode: Sendable {
     }
 
     var isUp: Bool { liveness == "up" }
+    var isMember: Bool { memberSince != nil }
 
     /// What the record says about its node, such as `member since 2, up, synced`.
     package var meaning: String {
@@ -37,6 +56,6 @@ package struct PublishedNode: Sendable {
             membership + (memberSince.map { " since \($0)" } ?? ""), liveness,
             isSynced ? "synced" : nil,
         ]
-        return (parts + labels).compactMap(\.self).joined(separator: ", ")
+        return (parts + details).compactMap(\.self).joined(separator: ", ")
     }
 }
