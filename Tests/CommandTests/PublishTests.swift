@@ -23,8 +23,9 @@ struct PublishTests {
             for (path, command) in Table.program.leaves
             where path.first == "publish" && path.last != "lines" {
                 let example = try #require(command.examples.first, "\(path)")
-                // The scene's `orders` is a Raft cluster, which takes no `nodeDown`.
-                let cluster = path.last == "node-down" ? "workers" : "orders"
+                // The scene's `orders` is a Raft cluster, which takes none of these events.
+                let isOfList = ["node-down", "node-ready", "node-unready"].contains(path.last)
+                let cluster = isOfList ? "workers" : "orders"
                 let words = Self.words(example.line).map { $0 == "orders" ? cluster : $0 }
                 let run = try await scene.muster.run(words + ["-o", "json"])
                 #expect(run.status == 0, "\(path): \(run.err)")

@@ -73,7 +73,7 @@ extension Grant: Rights {
             throw .forbidden(
                 "the \(owner) may not publish \(message.type.shortName) for \(about)"
                     + (isWatcher
-                        ? "; it may publish nodeDown, and nodeUp that says nothing about the disk"
+                        ? "; it may publish nodeDown, nodeReady, nodeUnready, and nodeUp that says nothing about the data or a lease"
                         : ""))
         }
         message.content = content
@@ -116,12 +116,23 @@ extension Grant: Rights {
             opinion.observer = owner.name
             return owner.role == .observer ? .fact(.nodeReportedDown(opinion)) : nil
         case .fact(.lifecycle(let event)) where owner.role == .observer:
-            // What a node says about its disk can lead to a copy over its data, so a watcher may not say it.
-            let isPlainStart = event.kind == .nodeUp && event.blank == nil && event.store == nil
-            return isPlainStart || event.kind == .nodeDown ? message.content : nil
+            return event.isOpenToObservers ? message.content : nil
         case .fact, .heartbeat, .report:
             let isOwn = owner.role == .node && message.node == NodeID(unchecked: owner.name.text)
             return isOwn ? message.content : nil
+        }
+    }
+}
+
+extension LifecycleEvent {
+    /// What a node says about its data can lead to a copy over that data. A lease promises heartbeats, which
+    /// only the node may send. So an observer may say neither.
+    fileprivate var isOpenToObservers: Bool {
+        switch kind {
+        case .nodeUp:
+            blank == nil && store == nil && keepsData == nil && founded == nil && lease == nil
+        case .nodeDown, .nodeReady, .nodeUnready: true
+        case .nodeLeaving, .synced, .syncFailed: false
         }
     }
 }

@@ -14,6 +14,8 @@ struct MessageForms {
     private let full: Result<InputMessage.Content, any Error>
     private let short: InputMessage.Content?
     private let statesRaft: Bool
+    /// A given option that a Raft cluster would not read; nil if there is none.
+    private let optionOfList: String?
     /// The form to check before the log is opened.
     let longest: InputMessage.Content
 
@@ -25,9 +27,16 @@ struct MessageForms {
         let (isOfRaft, fullForm) = (
             Self.optionsOfRaft.contains { Self.isGiven($0, call) }, Result { try full(call) }
         )
+        optionOfList = ListFields.firstGiven(call)?.name
+        if isOfRaft, let optionOfList {
+            throw CommandError.usage(
+                "--\(optionOfList) is only for a list of members, whose nodes have no groups and no engine"
+            )
+        }
         let shortForm = isOfRaft ? nil : try short?(call)
         // Only the kind of the cluster shows whether an error of the full form matters.
-        longest = try (try? fullForm.get()) ?? shortForm ?? fullForm.get()
+        let usableFullForm = optionOfList == nil ? try? fullForm.get() : nil
+        longest = try usableFullForm ?? shortForm ?? fullForm.get()
         self.full = fullForm
         self.short = shortForm
         statesRaft = ["boot", "groups-version", "group"].contains { Self.isGiven($0, call) }
@@ -51,6 +60,9 @@ struct MessageForms {
             return isNodeUp && !statesRaft ? short : longest
         case .raft:
             do {
+                if let optionOfList {
+                    throw CommandError.usage("--\(optionOfList) is only for a list of members")
+                }
                 return try full.get()
             } catch let error as CommandError {
                 let hint: EscapedText =
@@ -81,12 +93,15 @@ struct MessageForms {
             let identity = try identity(call)
             var event = LifecycleEvent(kind, of: identity.node)
             (event.store, event.start) = (identity.statedStore, identity.statedStart)
+            event.process = try call.name(option: ListFields.process.name)
+            event.address = try ListFields.address(call)
             switch kind {
             case .nodeUp:
                 event.blank = try PublishCommands.blank(call)
                 event.keepsData = call.flag("no-data") ? false : nil
                 event.role = isGiven("role", call) ? PublishCommands.role(call) : nil
-                (event.address, event.zone) = (call.text("address"), call.text("zone"))
+                event.zone = call.text("zone")
+                try ListFields.describeStart(&event, call)
             case .nodeReady: break
             case .nodeDown, .nodeLeaving, .nodeUnready: event.reason = call.text("reason") ?? ""
             case .synced: event.command = try PublishCommands.commandID(call)
@@ -103,6 +118,8 @@ struct MessageForms {
         var heartbeat = Heartbeat(
             identity: try identity(call), boot: .unknown, copies: try PublishCommands.copies(call))
         heartbeat.isShort = true
+        heartbeat.process = try call.name(option: ListFields.process.name)
+        heartbeat.address = try ListFields.address(call) ?? ""
         return .heartbeat(heartbeat)
     }
 
@@ -113,7 +130,7 @@ struct MessageForms {
             start: isGiven("start", call) ? call.count(option: "start") : nil)
     }
 
-    private static func isGiven(_ option: String, _ call: Invocation) -> Bool {
+    static func isGiven(_ option: String, _ call: Invocation) -> Bool {
         guard call.command.options.contains(where: { $0.name == option }) else { return false }
         if case .builtIn = call.configuration[option].origin { return false }
         return !call.texts(option).isEmpty

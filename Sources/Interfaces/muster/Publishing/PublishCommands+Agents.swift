@@ -139,7 +139,7 @@ extension PublishCommands {
             CommandOption(
                 "index", value: "INDEX", .natural, "the index of the last entry", default: "0"),
             id,
-        ], short: MessageForms.lifecycle(.synced)
+        ] + ListFields.ofProcess, short: MessageForms.lifecycle(.synced)
     ) { call in
         .fact(
             .synced(
@@ -154,7 +154,7 @@ extension PublishCommands {
             group, reason,
             CommandOption(flag: "retryable", summary: "the same copy may succeed later"),
             id,
-        ], short: MessageForms.lifecycle(.syncFailed)
+        ] + ListFields.ofProcess, short: MessageForms.lifecycle(.syncFailed)
     ) { call in
         .fact(
             .syncFailed(

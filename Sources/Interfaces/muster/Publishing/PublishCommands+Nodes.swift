@@ -6,7 +6,7 @@ import MusterWire
 /// Facts from nodes and observers.
 extension PublishCommands {
     static let aboutNodes = [
-        up, down, groups, stopping, leaving, reportedDown, reportedUp, heartbeat,
+        up, down, ready, unready, groups, stopping, leaving, reportedDown, reportedUp, heartbeat,
     ]
 
     private static let up = fact(
@@ -32,7 +32,7 @@ extension PublishCommands {
                 "number of recoveries of the cluster from a backup", default: "0"),
             CommandOption("address", value: "ADDRESS", .text, "the address of the node"),
             zone, groupsVersion, groupOption,
-        ], short: MessageForms.lifecycle(.nodeUp)
+        ] + ListFields.ofStart, short: MessageForms.lifecycle(.nodeUp)
     ) { call in
         let engine = call.text("engine").map {
             EngineIdentity(cluster: $0, recoveryEpoch: UInt64(call.number("recovery-epoch") ?? 0))
@@ -42,7 +42,7 @@ extension PublishCommands {
                 NodeUp(
                     identity: try identity(call), boot: try boot(call), role: role(call),
                     blank: try blank(call) ?? false, engine: engine,
-                    address: call.text("address") ?? "", zone: call.text("zone") ?? "",
+                    address: try ListFields.address(call) ?? "", zone: call.text("zone") ?? "",
                     groupsVersion: UInt64(call.number("groups-version") ?? 1),
                     groups: try groups(call))))
     }
@@ -62,13 +62,29 @@ extension PublishCommands {
     private static let down = fact(
         "node-down", "report that a node is down, in a list of members",
         discussion: "A member is removed after the removal delay, unless it is up again.",
-        example: ("-m \"no ping\"", "report that n1 is down"), options: [reason],
-        short: MessageForms.lifecycle(.nodeDown)
+        example: ("-m \"no ping\"", "report that n1 is down"),
+        options: [reason] + ListFields.ofProcess, short: MessageForms.lifecycle(.nodeDown)
     ) { _ in
         throw CommandError.usage(
-            "this cluster is no list of members",
-            advice: "a Raft cluster takes node-stopping and node-reported-down")
+            noList, advice: "a Raft cluster takes node-stopping and node-reported-down")
     }
+
+    private static let ready = fact(
+        "node-ready", "report that a node is ready for traffic, in a list of members",
+        discussion: "This takes back node-unready, and --not-ready of node-up. It ends no drain.",
+        example: ("", "report that n1 has caught up"), options: ListFields.ofProcess,
+        short: MessageForms.lifecycle(.nodeReady)
+    ) { _ in throw CommandError.usage(noList) }
+
+    private static let unready = fact(
+        "node-unready", "report that a node is up but not ready for traffic, in a list of members",
+        discussion:
+            "The node stays a member. It is ready again after node-ready or its next start.",
+        example: ("-m \"catching up\"", "take n1 out of traffic"),
+        options: [reason] + ListFields.ofProcess, short: MessageForms.lifecycle(.nodeUnready)
+    ) { _ in throw CommandError.usage(noList) }
+
+    private static let noList: EscapedText = "this cluster is no list of members"
 
     static let role = CommandOption(
         "role", value: "ROLE", .word(Role.allCases.map(\.rawValue)),
@@ -151,7 +167,8 @@ extension PublishCommands {
 
     private static let leaving = fact(
         "node-leaving", "report that a node intends to leave the cluster permanently",
-        example: ("-m retired", "report that n1 leaves permanently"), options: [reason],
+        example: ("-m retired", "report that n1 leaves permanently"),
+        options: [reason] + ListFields.ofProcess,
         short: MessageForms.lifecycle(.nodeLeaving)
     ) { call in
         .fact(.nodeLeaving(try identity(call), reason: call.text("reason") ?? ""))
@@ -187,7 +204,7 @@ extension PublishCommands {
             CommandOption(
                 "copy", value: "FIELDS", .text, "a copy in progress: group=NAME,bytes=N,of=N",
                 repeats: true),
-        ], short: MessageForms.heartbeat
+        ] + ListFields.ofProcess, short: MessageForms.heartbeat
     ) { call in
         .heartbeat(
             Heartbeat(identity: try identity(call), boot: try boot(call), copies: try copies(call)))
