@@ -13,6 +13,7 @@ extension Decision {
             principal: decision.principal, correlation: decision.correlation,
             manager: decision.manager,
             events: decision.events.map { Event(describing: $0, at: decision.at) })
+        isOfList = true
     }
 }
 

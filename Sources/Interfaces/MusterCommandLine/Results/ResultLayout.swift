@@ -9,6 +9,8 @@ package struct ResultLayout: Hashable, Sendable {
         package var isWideOnly: Bool
         /// Whether a table leaves it out if no row has a value.
         package var needsValue = false
+        /// The column is not about rows that have this member. A table with only such rows leaves it out.
+        package var excludedBy: ResultPath?
         /// The colours of words, as people see them.
         package let tones: [String: Tone]
         /// What people see instead of some words. Programs get the words.
@@ -36,9 +38,14 @@ package struct ResultLayout: Hashable, Sendable {
             self.codes = codes
         }
 
+        package func applies(to row: ResultValue) -> Bool {
+            excludedBy.flatMap { row[$0] } == nil
+        }
+
         /// The column's value for people.
         func value(in row: ResultValue) -> ResultValue? {
-            row[path].map { codes?.movedToEnd(in: $0) ?? $0 }
+            guard applies(to: row) else { return nil }
+            return row[path].map { codes?.movedToEnd(in: $0) ?? $0 }
         }
     }
 

@@ -30,7 +30,7 @@ package struct TextRendering: Sendable {
         switch section {
         case .facts(let columns, let heading):
             let shown = columns.filter {
-                (isWide || !$0.isWideOnly) && value[$0.path] != nil
+                (isWide || !$0.isWideOnly) && $0.value(in: value) != nil
             }
             let width = shown.map { TerminalCells.width(of: $0.title) }.max() ?? 0
             return (shown.isEmpty ? "" : line(heading))
@@ -42,7 +42,8 @@ package struct TextRendering: Sendable {
         case .table(let title, let rows, let columns, let empty):
             let elements = value[rows]?.elements ?? []
             if !elements.isEmpty { return line(title) + table(elements, columns) }
-            return empty.isEmpty ? "" : line(title) + empty + "\n"
+            let isOfOtherPages = !columns.isEmpty && !columns.contains { $0.applies(to: value) }
+            return empty.isEmpty || isOfOtherPages ? "" : line(title) + empty + "\n"
         case .blocks(let rows, let label, let lines):
             return (value[rows]?.elements ?? []).map { block($0, label: cell($0[label]), lines) }
                 .joined(separator: "\n")
@@ -87,7 +88,7 @@ package struct TextRendering: Sendable {
     /// The titles and the rows. Numbers are aligned to the right.
     func table(_ rows: [ResultValue], _ columns: [ResultLayout.Column]) -> String {
         let all = columns.filter { column in
-            (isWide || !column.isWideOnly)
+            (isWide || !column.isWideOnly) && (rows.isEmpty || rows.contains(where: column.applies))
                 && (!column.needsValue || rows.contains { $0[column.path] != nil })
         }
         let cells = rows.map { row in all.map { column in shortened(row, column) } }

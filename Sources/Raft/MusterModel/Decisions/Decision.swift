@@ -16,6 +16,8 @@ package struct Decision: Hashable, Sendable {
     package var events: [Event]
     /// Nil unless it configures a cluster whose kind is still open.
     package var kindChoice: KindChoice?
+    /// Whether it describes the decision of a list of members to views. It is not stored.
+    package var isOfList = false
 
     /// The input or the timer that has led to the decision.
     package typealias Cause = DecisionCause<Subject>
