@@ -38,6 +38,7 @@ package struct ResultLayout: Hashable, Sendable {
             self.codes = codes
         }
 
+        /// Whether people see it in this row.
         package func applies(to row: ResultValue) -> Bool {
             excludedBy.flatMap { row[$0] } == nil
         }
