@@ -60,7 +60,7 @@ channels:
   heartbeats:
     address: "{prefix}.heartbeats"
     title: heartbeats
-    description: "Signs of life and observations that change nothing: soft evidence. Written by agents."
+    description: "Signs of life and observations that change nothing: soft evidence. Written by nodes and agents. Managers add probes."
     parameters:
       prefix:
         "$ref": "#/components/parameters/prefix"
@@ -69,6 +69,8 @@ channels:
         "$ref": "#/components/messages/groupObserved"
       heartbeat:
         "$ref": "#/components/messages/heartbeat"
+      probe:
+        "$ref": "#/components/messages/probe"
     bindings:
       kafka:
         topicConfiguration:
@@ -302,6 +304,11 @@ operations:
     channel:
       "$ref": "#/channels/journal"
     summary: "The manager reads back what it and others wrote; only what was read has happened."
+  sendHeartbeats:
+    action: send
+    channel:
+      "$ref": "#/channels/heartbeats"
+    summary: "The manager writes probes, to prove that the log works."
 components:
   parameters:
     prefix:
@@ -313,7 +320,7 @@ components:
         kafka:
           key:
             type: string
-            description: "The cluster's id. Nothing in keys is trusted: the data names the cluster."
+            description: "The cluster's id, or m/probe for a probe. Nothing in keys is trusted: the data names the cluster."
           bindingVersion: "0.5.0"
     nodeKey:
       bindings:
@@ -592,6 +599,17 @@ components:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
           "$ref": "./muster.heartbeat.v1.json"
+    probe:
+      name: muster.probe.v1
+      title: probe
+      summary: "A manager's proof that the log works."
+      traits:
+        - "$ref": "#/components/messageTraits/cloudEvent"
+        - "$ref": "#/components/messageTraits/clusterKey"
+      payload:
+        schemaFormat: "application/schema+json;version=draft-2020-12"
+        schema:
+          "$ref": "./muster.probe.v1.json"
     configureRequested:
       name: muster.configureRequested.v1
       title: configureRequested

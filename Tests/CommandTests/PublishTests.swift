@@ -37,7 +37,7 @@ struct PublishTests {
                 #expect(message.message.cluster.text == cluster)
             }
             let all = MessageType.all.filter { type in
-                type.topics.contains(.events) || type.topics.contains(.heartbeats)
+                type.isInput && type.topic != .requests
             }
             #expect(types == Set(all.map(\.name)))
         }

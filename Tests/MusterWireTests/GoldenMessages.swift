@@ -482,6 +482,9 @@ enum GoldenMessages {
         + [
             GoldenMessage(name: "checkpoint", type: .checkpoint, record: checkpoint.outgoing()),
             GoldenMessage(name: "manager", type: .manager, record: manager.outgoing()),
+            GoldenMessage(
+                name: "probe", type: .probe,
+                record: ProbeRecord(manager: manager.manager).outgoing(name: "0/2500")),
         ]
         + quarantined.map {
             GoldenMessage(name: $0.name, type: .quarantined, record: $0.record.outgoing())

@@ -62,7 +62,6 @@ package struct Backtest {
     private var commands: [CommandID: Command] = [:]
     /// When each node was heard after its first removal.
     private var signs: [NodeIdentity: [Timestamp]] = [:]
-    private var heardNext = Offset.zero
     private var requests: UInt64 = 0
     /// The changes wait for the first node, because they suit only one kind of cluster.
     private var awaitsKind = false
@@ -112,7 +111,6 @@ package struct Backtest {
                 NewRecord(record.message.outgoing(record.origin), home),
                 Appended(offset: Offset(UInt64(index)), appended: record.appended))
         }
-        heardNext = Offset(UInt64(records.count))
         do {
             let run = try ReplayedManager(
                 recording.state, header: recording.header, starts: starts, followed: followed,
@@ -158,12 +156,7 @@ package struct Backtest {
         }
         if runs == nil { try begin() }
         note(record.message.content, at: record.appended)
-        var placed = record
-        if !record.isInput {
-            placed.position = Position(TopicPartition(.heartbeats, home), heardNext)
-            heardNext = heardNext.next
-        }
-        try give(placed, at: record.appended)
+        try give(record, at: record.appended)
     }
 
     private mutating func give(
@@ -171,9 +164,9 @@ package struct Backtest {
     ) throws(Failure) {
         guard var runs = self.runs else { return }
         self.runs = nil
-        runs.recorded.take([batch(record, runs.recorded)], at: moment)
+        runs.recorded.take(translated(record, runs.recorded), at: moment)
         let before = runs.other.state?.policy
-        runs.other.take([batch(record, runs.other)], at: moment)
+        runs.other.take(translated(record, runs.other), at: moment)
         switch record.message.content {
         case .report(let report), .fact(.groupObserved(let report)):
             let repeated =
@@ -202,7 +195,7 @@ package struct Backtest {
     /// Translates a record for a run: the result of a recorded command becomes the result of the
     /// run's own command. The expected membership version of a request is removed, because a run
     /// has its own versions.
-    private func batch(_ record: RecordedInput, _ run: ReplayedManager) -> RecordBatch {
+    private func translated(_ record: RecordedInput, _ run: ReplayedManager) -> LogRecord {
         var message = record.message
         switch message.content {
         case .fact(.commandSucceeded(let report)):
@@ -220,9 +213,9 @@ package struct Backtest {
             message.content = .request(request)
         case .fact, .heartbeat, .report: break
         }
-        let new = NewRecord(message.outgoing(record.origin), record.position.partition.partition)
+        let partition = record.isInput ? record.position.partition.partition : home
         let place = Appended(offset: record.position.offset, appended: record.appended)
-        return .copying([LogRecord(new, place)], of: new.partition)
+        return LogRecord(NewRecord(message.outgoing(record.origin), partition), place)
     }
 
     private func translated(_ report: CommandReport, _ run: ReplayedManager) -> CommandReport {

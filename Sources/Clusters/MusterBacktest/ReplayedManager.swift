@@ -20,6 +20,10 @@ struct ReplayedManager {
     private let starts: SortedMap<TopicPartition, Offset>
     /// The ends of the input partitions at the start.
     private var backlog: SortedMap<TopicPartition, Offset>
+    /// A run numbers the records of `heartbeats` itself, because its probes lie between the recorded ones.
+    private var heartbeatEnds = SortedMap<TopicPartition, Offset>()
+    /// When the run begins.
+    private let from: Timestamp
     private let json = JSONReader()
     /// Removals that also happened in the recording. All others are cancelled after they were
     /// noted.
@@ -44,6 +48,7 @@ struct ReplayedManager {
         home = Partitioner.partition(of: state.id, count: header.partitions)
         own = TopicPartition(.requests, home + Int32(clamping: header.partitions) * 1000)
         self.followed = followed
+        self.from = from
         var all = starts
         // A copy of the journal has no input topics. What the state has considered does not come.
         for (place, next) in state.next where all[place] == nil { all[place] = next }
@@ -71,6 +76,7 @@ struct ReplayedManager {
             now: Self.monotonic(from))
         backlog = SortedMap()
         backlog[heard.partition] = heard.next
+        heartbeatEnds[heard.partition] = heard.next
         perform([.assigned(Set(0..<Int32(header.partitions)))], at: from)
         if heard.count > 0 { perform([.records(heard)], at: from) }
     }
@@ -91,14 +97,14 @@ struct ReplayedManager {
     /// Advances the clock.
     mutating func run(until moment: Timestamp) {
         while trouble == nil, let due = loop.wakeUp, due < Self.monotonic(moment) {
-            carryOut([], at: Timestamp(milliseconds: due.milliseconds))
+            carryOut(nil, at: Timestamp(milliseconds: due.milliseconds))
         }
     }
 
-    /// Receives records of the same time.
-    mutating func take(_ batches: [RecordBatch], at moment: Timestamp) {
+    /// Receives a record.
+    mutating func take(_ record: LogRecord, at moment: Timestamp) {
         run(until: moment)
-        carryOut(batches.map { .records($0) }, at: moment)
+        carryOut(record, at: moment)
     }
 
     /// Notes how many more voters each of the groups could have lost.
@@ -117,10 +123,11 @@ struct ReplayedManager {
 
     /// Cancels a removal that the recording does not contain, after noting it. Otherwise it would
     /// block all later removals.
-    private mutating func carryOut(_ inputs: [LoopInput], at moment: Timestamp) {
+    private mutating func carryOut(_ record: LogRecord?, at moment: Timestamp) {
         for _ in 0..<64 where trouble == nil {
             let before = self
             started = []
+            let inputs = record.map { [arrival(of: $0)] } ?? []
             perform(inputs, at: moment)
             guard let stray = started.first(where: { !followed.contains($0) }),
                 let node = stray.nodes.first, before.state?.nodes[node]?.removal != nil
@@ -151,6 +158,16 @@ struct ReplayedManager {
 
     // MARK: The loop
 
+    private mutating func arrival(of record: LogRecord) -> LoopInput {
+        var record = record
+        let partition = record.position.partition
+        if partition.topic == .heartbeats {
+            record.position = Position(partition, heartbeatEnds[partition] ?? .zero)
+            heartbeatEnds[partition] = record.position.offset.next
+        }
+        return .records(.copying([record], of: partition))
+    }
+
     private mutating func perform(_ inputs: [LoopInput], at moment: Timestamp) {
         var inputs = inputs
         while trouble == nil {
@@ -165,6 +182,9 @@ struct ReplayedManager {
         _ effect: LoopEffect, at moment: Timestamp, _ answers: inout [LoopInput]
     ) {
         switch effect {
+        case .append(let token, let probe) where probe.partition.topic == .heartbeats:
+            let place = Appended(offset: heartbeatEnds[probe.partition] ?? .zero, appended: moment)
+            answers += [.appended(token: token, place), arrival(of: LogRecord(probe, place))]
         case .append(let token, let record):
             let place = Appended(offset: journalEnd, appended: moment)
             guard record.partition.topic == .journal else {
@@ -198,8 +218,10 @@ struct ReplayedManager {
         for (place, range) in kept where place.topic == .heartbeats {
             heartbeats[place] = range.lowerBound
         }
+        // For a list, the start of the run is no gap: the recorded manager was there before.
         return TakeoverOffsets(
             ask: ask, partition: partition, kept: kept, heartbeats: heartbeats,
+            heardFrom: isList ? from : nil,
             journalEnd: partition == home ? journalEnd : Offset(1))
     }
 

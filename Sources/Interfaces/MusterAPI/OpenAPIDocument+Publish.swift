@@ -43,7 +43,7 @@ extension OpenAPIDocument {
     ]
 
     private static var attributes: [ResultValue.Member] {
-        let types = MessageType.all.filter { $0.topics.contains(where: \.isInput) }.map(\.name)
+        let types = MessageType.all.filter(\.isInput).map(\.name)
         return [
             .init(name: "specversion", value: ["const": .text(CloudEvent.specVersion)]),
             .init(name: "id", value: text), .init(name: "source", value: text),

@@ -101,6 +101,13 @@ package final class RecordBatch: @unchecked Sendable {
         return headers
     }
 
+    /// Whether a record is a manager's probe. The key spares heartbeats the decoding of their headers.
+    package func isProbe(at index: Int) -> Bool {
+        guard let key = views[index].key, key.count == ProbeRecord.key.count else { return false }
+        return key.elementsEqual(ProbeRecord.key)
+            && headers(at: index).contains(ProbeRecord.typeHeader)
+    }
+
     /// Calls `body` with each header of a record, in order. Name and value are borrowed for the
     /// call.
     package func eachHeader(

@@ -72,7 +72,7 @@ struct ListWorld {
     mutating func wait(_ seconds: Int, beating names: String...) async throws {
         let step = names.isEmpty ? seconds : min(seconds, 5)
         for _ in 0..<seconds / step {
-            manager.now = manager.now + .seconds(step)
+            try await manager.pass(.seconds(step))
             for name in names {
                 var heartbeat = Heartbeat(
                     identity: NodeIdentity(name.node), boot: .unknown, copies: [])

@@ -33,6 +33,16 @@ struct SingleManager {
 
     mutating func kill() { (loop, appendsUntilKill) = (nil, nil) }
 
+    /// Lets time pass. On the way, the manager works only as often as its probes need it.
+    mutating func pass(_ duration: Duration) async throws {
+        let end = now + duration
+        while let lease = loop?.leaseToProve, now + lease / 4 < end {
+            now = now + lease / 4
+            try await settle()
+        }
+        now = end
+    }
+
     /// Works until nothing is left to do. A killed manager is replaced.
     mutating func settle() async throws {
         for round in 0..<10_000 {

@@ -12,6 +12,7 @@ package struct MessageType: Hashable, Sendable {
     /// A fact that is also reported on the topic `heartbeats`.
     package static let groupObserved = MessageType(name: "muster.groupObserved.v1", topic: .events)
     package static let heartbeat = MessageType(name: "muster.heartbeat.v1", topic: .heartbeats)
+    package static let probe = MessageType(name: "muster.probe.v1", topic: .heartbeats)
     package static let journal = MessageType(name: "muster.journal.v1", topic: .journal)
     package static let decision = MessageType(name: "muster.decision.v1", topic: .journal)
     package static let member = MessageType(name: "muster.member.v1", topic: .members)
@@ -26,6 +27,9 @@ package struct MessageType: Hashable, Sendable {
         nameBytes = Array(name.utf8)
         self.topic = topic
     }
+
+    /// Whether others publish it for a manager to read.
+    package var isInput: Bool { topic.isInput && self != .probe }
 
     /// The name without prefix and version.
     package var shortName: String { String(name.dropFirst("muster.".count).dropLast(".v1".count)) }

@@ -107,8 +107,7 @@ extension DecisionLoop {
     private func turn(at moment: Timestamp, _ index: Int) -> Turn {
         let at = max(moment, ahead(index).at)
         return Turn(
-            at: at, clock: clock.time(now) ?? at, proof: LogProof(readUntil: at),
-            manager: settings.identity,
+            at: at, clock: clock.time(now) ?? at, proof: proof, manager: settings.identity,
             allowsShortRemovalDelay: settings.allowsShortRemovalDelay)
     }
 

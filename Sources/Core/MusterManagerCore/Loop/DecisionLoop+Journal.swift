@@ -101,7 +101,9 @@ extension DecisionLoop {
     // MARK: Appends
 
     mutating func handleAcknowledgement(_ token: UInt64, _ place: Appended) {
-        if publisher.acknowledge(token) != nil { return }
+        if publisher.acknowledge(token) != nil || acknowledgeProbe(token, at: place.offset) {
+            return
+        }
         clock.note(place.appended, isLive: true, from: .managers, now: now)
         guard let index = pipelinesByDecisionToken[token],
             pipelines[index].window.acknowledge(token, at: place.offset)
@@ -112,6 +114,7 @@ extension DecisionLoop {
     }
 
     mutating func handleFailedAppend(_ token: UInt64, _ error: LogError) {
+        if probes.fail(token, error, &effects) { return }
         if let publication = publisher.fail(token, error, now: now, &effects) {
             if case .snapshot(let index, _) = publication { snapshots.noteFailure(of: index) }
             return
@@ -250,6 +253,7 @@ extension DecisionLoop {
         discardDecisionsInFlight(index)
         pipelines[index].ledger.leaveEverythingToOtherManager()
         pipelines[index] = ClusterPipeline(ledger: pipelines[index].ledger)
+        noteNeedOfProof(index)
         logStoppedCluster(cluster, error)
     }
 

@@ -36,7 +36,7 @@ extension DecisionLoop {
         owned[partition] = nil
         if owned.isEmpty {
             stopReadingHeartbeats()
-            heartbeats = HeartbeatCursors()
+            (heartbeats, probes, gaps) = (HeartbeatCursors(), LogProbes(), LogGaps())
         }
         lost[partition] = nil
         checkpointer.release(partition)
@@ -50,6 +50,7 @@ extension DecisionLoop {
                 pipelines[index].machine.release()
                 pipelines[index].schedule.deadline = nil
                 pipelines[index].schedule.cancelRequest()
+                noteNeedOfProof(index)
             }
         }
     }
@@ -94,15 +95,18 @@ extension DecisionLoop {
         }
         for (topic, kept) in beginning.kept where topic.topic == .heartbeats {
             let from = max(kept.lowerBound, beginning.heartbeats[topic] ?? .zero)
+            let isNew = heartbeats.cursors[topic] == nil
             if heartbeats.ensureReading(topic, from: from, kept: kept, now: now) {
                 effects.append(.read(topic, from: from))
             }
+            if isNew { beginProving(topic, since: beginning.heardFrom) }
         }
         owned[partition] = ownership
         for index in pipelines.indices where reader.clusters.span[index].partition == partition {
             let decided = reader.clusters.span[index].fold.at
             pipelines[index].machine.beginHistory(
                 from: beginning.heardFrom, lastDecisionAt: decided)
+            noteNeedOfProof(index)
         }
         if !owned.hasValue({ $0.journalEnd == nil }) { finishHistoryIfRead() }
         startPublishing(partition)

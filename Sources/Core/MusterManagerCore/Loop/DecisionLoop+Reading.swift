@@ -166,9 +166,17 @@ extension DecisionLoop {
         else { return }
         let wasBehind = heartbeats.isBehind
         var isFirst = true
+        var lastAppended: Timestamp?
         for index in batch.indices {
             let record = batch[index]
             if record.offset < cursor.position { continue }
+            let isRepeated = record.offset < cursor.reached
+            if !isRepeated, record.appended != lastAppended {
+                noteGap(before: record.appended, in: partition)
+                lastAppended = record.appended
+            }
+            // A probe does not set the clock: its partition may be on a broker that dates no heartbeats.
+            if batch.isProbe(at: index) { continue }
             let isLive = record.offset >= cursor.end
             // The first new record of a batch has the largest lag.
             if isLive && isFirst {
@@ -176,9 +184,10 @@ extension DecisionLoop {
             }
             if isLive { isFirst = false }
             clock.note(record.appended, isLive: isLive, from: .heartbeats, now: now)
-            readHeartbeat(batch, index, isRepeated: record.offset < cursor.reached)
+            readHeartbeat(batch, index, isRepeated: isRepeated)
         }
         heartbeats.advance(partition, to: batch.next)
+        noteProbesRead(in: partition)
         if wasBehind { finishHistoryIfRead() }
     }
 
@@ -266,6 +275,7 @@ extension DecisionLoop {
         let wasBehind = heartbeats.isBehind
         effects.append(
             .read(partition, from: heartbeats.skipToRetainedRecords(in: partition, kept: kept)))
+        noteProbesRead(in: partition)
         for index in pipelines.indices
         where pipelines[index].schedule.unreadEvidence?.partition == partition {
             pipelines[index].schedule.unreadEvidence = nil

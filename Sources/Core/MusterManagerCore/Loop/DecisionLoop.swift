@@ -24,6 +24,7 @@ package import MusterValues
 /// | `OpenRecord` | Which decisions of this turn share a record? |
 /// | `OwnedPartition` | How far has the takeover of a partition come? |
 /// | `HeartbeatCursors`, `InputBarrier` | May any heartbeat or input be unread? |
+/// | `LogProbes`, `LogGaps`, `ProofNeeds` | When has the log worked, and which clusters have to know? |
 /// | `BlindnessDetector` | Could the silence of nodes be this manager's own fault? |
 /// | `Checkpointer`, `SnapshotSchedule` | Where may the next manager start to read? |
 /// | `LoopInvariants` | Do the components agree with each other? |
@@ -66,6 +67,9 @@ package struct DecisionLoop<Decoder: InputDecoder> {
     var agenda = ClusterAgenda()
     var owned = SortedMap<Int32, OwnedPartition>()
     var heartbeats = HeartbeatCursors()
+    var probes = LogProbes()
+    var gaps = LogGaps()
+    var proofNeeds = ProofNeeds()
     var publisher = Publisher<Machine>()
     var checkpointer: Checkpointer
     var snapshots: SnapshotSchedule
@@ -168,6 +172,9 @@ package struct DecisionLoop<Decoder: InputDecoder> {
         func wakeBy(_ moment: Duration) { next = min(next ?? moment, moment) }
         if !owned.isEmpty, let start = checkpointer.nextStart { wakeBy(start) }
         if let due = publisher.nextDue { wakeBy(due) }
+        if let lease = leaseToProve, let due = probes.nextDue(lease: lease) {
+            wakeBy(max(due, now))
+        }
         if let due = blindnessDetector.wakeUp { wakeBy(due) }
         if agenda.turnsLeftInRound > 0 { wakeBy(now) }
         for index in agenda.queue where pipelines[index].window.notBefore > now {
@@ -266,9 +273,13 @@ package struct DecisionLoop<Decoder: InputDecoder> {
         if beginsRound { agenda.beginRound() }
         for index in agenda.takeTurns(atMost: settings.clustersPerCallMax) {
             workOn(index)
+            noteNeedOfProof(index)
             if reader.clusters.span[index].stopped == nil, !pipelines[index].isIdle {
                 agenda.add(index)
             }
+        }
+        if let lease = leaseToProve {
+            probes.sendWhatIsDue(lease: lease, by: settings.identity.id, now: now, &effects)
         }
         applyBackpressure()
         publisher.publishWhatIsDue(isStopping: isStopping, publisherContext, &effects)

@@ -29,7 +29,8 @@ package struct LoopEffectBuffer: Sendable {
         }
     }
 
-    mutating func takeAll() -> [LoopEffect] {
+    /// Removes the effects, and returns them.
+    package mutating func takeAll() -> [LoopEffect] {
         // The capacity is limited: allocating room for a large burst in each call would cost more
         // than the call itself.
         let result = effects

@@ -274,7 +274,9 @@ final class ManagerSession: Sendable {
                         $0.fold.limits.map(ReadingPace.suits) ?? true
                     }
                 }
-                let mayPause = allClustersAllowPauses && loop.pipelinesByDecisionToken.isEmpty
+                let mayPause =
+                    allClustersAllowPauses && loop.pipelinesByDecisionToken.isEmpty
+                    && loop.leaseToProve.map(ReadingPace.suits(lease:)) ?? true
                 mayPauseReader.store(mayPause, ordering: .relaxed)
                 if !mayPause, readerWakeUps.count == 0 { readerWakeUps.send(()) }
             }

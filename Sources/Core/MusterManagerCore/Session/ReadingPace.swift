@@ -19,9 +19,10 @@ package struct ReadingPace {
     package init() {}
 
     /// Whether a pause is negligible beside the time limits of a cluster.
-    package static func suits(_ limits: TimeLimits) -> Bool {
-        limits.shortest >= pause * 25
-    }
+    package static func suits(_ limits: TimeLimits) -> Bool { suits(lease: limits.shortest) }
+
+    /// The same for one lease.
+    package static func suits(lease: Duration) -> Bool { lease >= pause * 25 }
 
     /// Notes what one read has returned.
     package mutating func note(heartbeats: Int, at now: Duration) {

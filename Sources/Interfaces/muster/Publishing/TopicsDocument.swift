@@ -27,7 +27,7 @@ enum TopicsDocument {
             "asyncapi": "3.0.0", "info": info,
             "defaultContentType": .text(CloudEvent.dataContentType),
             "channels": members(settings) { ($0.topic.name, channel($0)) },
-            "operations": .object(Topic.allCases.map { operation($0) } + [readBack]),
+            "operations": .object(Topic.allCases.map { operation($0) } + [readBack, probe]),
             "components": [
                 "parameters": parameters,
                 "messageTraits": .object(keys.map { trait($0.name, $0.about) } + [headers]),
@@ -93,7 +93,7 @@ enum TopicsDocument {
         case .events:
             "What nodes, agents and services say happened. Written by nodes, agents and services."
         case .heartbeats:
-            "Signs of life and observations that change nothing: soft evidence. Written by agents."
+            "Signs of life and observations that change nothing: soft evidence. Written by nodes and agents. Managers add probes."
         case .requests: "What operators ask for. Written by operators and programs on their behalf."
         case .journal:
             "The only truth: one record a decision, chained by hash; the first record of each partition is the header. Never deleted. Written by managers."
@@ -114,6 +114,9 @@ enum TopicsDocument {
     private static let readBack = operation(
         .journal, "receive",
         "The manager reads back what it and others wrote; only what was read has happened.")
+
+    private static let probe = operation(
+        .heartbeats, "send", "The manager writes probes, to prove that the log works.")
 
     private static func operation(
         _ topic: Topic, _ action: String, _ summary: String
@@ -148,7 +151,7 @@ extension TopicsDocument {
     private static let keys: [(name: String, about: String, topics: [Topic])] = [
         (
             "clusterKey",
-            "The cluster's id. Nothing in keys is trusted: the data names the cluster.",
+            "The cluster's id, or m/probe for a probe. Nothing in keys is trusted: the data names the cluster.",
             [.events, .heartbeats, .requests, .journal, .commands]
         ),
         ("nodeKey", "CLUSTER/NODE; names hold no slash.", [.members]),

@@ -76,6 +76,7 @@ extension MessageType {
         case .snapshot: return described(Snapshot.self, shapes)
         case .checkpoint: return described(Checkpoint.self, shapes)
         case .manager: return described(ManagerRecord.self, shapes)
+        case .probe: return described(ProbeRecord.self, shapes)
         case .quarantined: return described(QuarantineRecord.self, shapes)
         default: break
         }

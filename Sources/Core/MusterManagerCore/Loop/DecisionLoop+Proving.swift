@@ -1,0 +1,69 @@
+internal import MusterChain
+internal import MusterLog
+internal import MusterValues
+
+// Gives the rules a `LogProof`, and has them run again when it changes (rule 10.15).
+
+extension DecisionLoop {
+    /// The shortest lease for which this manager writes probes; nil if it writes none.
+    package var leaseToProve: Duration? { isStopping ? nil : proofNeeds.shortestLease }
+
+    package var proof: LogProof {
+        var proof = LogProof(readUntil: readUntil)
+        proof.gaps = gaps.all
+        return proof
+    }
+
+    private var readUntil: Timestamp {
+        guard let provenAt = probes.provenAt, let time = clock.time(now) else { return .zero }
+        return time - (now - provenAt)
+    }
+
+    /// Follows each turn of a cluster, and each change of its owner.
+    mutating func noteNeedOfProof(_ index: Int) {
+        guard let lease = ahead(index).leaseToProve, reader.clusters.span[index].stopped == nil,
+            owned.look(reader.clusters.span[index].partition, { _ in true }) == true
+        else { return proofNeeds.note(nil, of: index) }
+        proofNeeds.note(lease, of: index)
+        let time = max(clock.time(now) ?? .zero, ahead(index).at)
+        if time >= readUntil + lease / 2 { proofNeeds.noteWaiting(index) }
+    }
+
+    /// Begins to prove that a partition of `heartbeats` works.
+    ///
+    /// - Parameter start: from when its records are read; nil if that is not known.
+    mutating func beginProving(_ partition: TopicPartition, since start: Timestamp?) {
+        guard let cursor = heartbeats.cursors[partition] else { return }
+        let hasHistory = cursor.position < cursor.end
+        if let start = start ?? (hasHistory ? nil : .zero) { gaps.begin(partition, at: start) }
+        probes.noteRead(partition, upTo: cursor.reached)
+    }
+
+    mutating func noteGap(before appended: Timestamp, in partition: TopicPartition) {
+        let length = gaps.note(appended, in: partition)
+        if length > .zero { evaluateAgain(proofNeeds.clusters(affectedByGapOf: length)) }
+    }
+
+    /// Follows each move of the partition's cursor.
+    mutating func noteProbesRead(in partition: TopicPartition) {
+        guard let reached = heartbeats.cursors[partition]?.reached else { return }
+        let before = probes.provenAt
+        probes.noteRead(partition, upTo: reached)
+        if probes.provenAt != before { evaluateAgain(proofNeeds.takeWaiting()) }
+    }
+
+    /// - Returns: whether the token is that of a probe.
+    mutating func acknowledgeProbe(_ token: UInt64, at offset: Offset) -> Bool {
+        let before = probes.provenAt
+        guard probes.acknowledge(token, at: offset) else { return false }
+        if probes.provenAt != before { evaluateAgain(proofNeeds.takeWaiting()) }
+        return true
+    }
+
+    private mutating func evaluateAgain(_ clusters: [Int]) {
+        for index in clusters {
+            pipelines[index].schedule.requestFullEvaluation()
+            agenda.add(index)
+        }
+    }
+}
