@@ -136,7 +136,7 @@ struct CloudEventTests {
     }
 
     @Test(arguments: [
-        "", "text/plain", "application/avro", "application/json;charset=latin1",
+        "text/plain", "application/avro", "application/json;charset=latin1",
         "application/json; a=b; charset=utf-16", "application/jsonl", "/json",
         "application/cloudevents+avro", "application/cloudevents", "json",
         "application/cloudevents+json;charset=utf-16",
@@ -147,22 +147,64 @@ struct CloudEventTests {
         #expect(error?.sentence.contains("found \"\(type)\"") == true)
     }
 
+    static let headersThatDecideNothing: [[Header]] = [
+        binary, [header("content-type", "application/json; charset=utf-8")],
+        [header("content-type", "")], [header("ce_id", "")],
+        [header("ce_subject", ""), header("ce_tracestate", ""), header("ce_time", "")],
+        [Header(name: Array("ce_subject".utf8), value: nil)],
+        [Header(name: Array("ce_dataschema".utf8), value: nil)],
+        [
+            header("ce_x", "1"), header("ce_x", "2"),
+            Header(name: Array("ce_x".utf8), value: [0xFF]),
+        ],
+        [header("ce_time", "2026-01-01T10:00:00.123456")], [header("ce_time", "null")],
+        [header("ce_subject", "a\u{1B}[0m")],
+        [Header(name: Array("ce_correlationid".utf8), value: [0xFF])],
+    ]
+
+    @Test(arguments: headersThatDecideNothing)
+    func `a header that decides nothing leaves the event as it is`(more: [Header]) throws {
+        let data = Array(#"{"node":"n1"}"#.utf8)
+        let plain = try read(Self.binary, data).0
+        #expect(try read(Self.binary + more, data).0 == plain)
+        #expect(try read(more + Self.binary, data).0 == plain)
+    }
+
+    @Test func `the last of several traces counts`() throws {
+        let traces = ["first", "second", ""].map { Self.header("ce_traceparent", $0) }
+        let (event, _) = try read(Self.binary + traces, Array(#"{"node":"n1"}"#.utf8))
+        #expect(event.traceParent == "second")
+    }
+
+    @Test(arguments: [
+        [header("ce_traceparent", "00-1-2-01")], structured + structured,
+        structured + [header("ce_id", "2"), header("ce_id", "3")],
+    ])
+    func `a structured event does not depend on the headers that a relay adds`(headers: [Header])
+        throws
+    {
+        #expect(try read(headers, Array(Self.envelope.utf8)).0.id == "1")
+    }
+
+    @Test func `unset attributes of a structured event count as absent`() throws {
+        let unset = #"{"subject":"","time":"","datacontenttype":"","correlationid":7,"#
+        let value = Array((unset + Self.envelope.dropFirst()).utf8)
+        #expect(try read(Self.structured, value).0 == read([], Array(Self.envelope.utf8)).0)
+    }
+
     /// Invalid headers, each with the start of the error message.
     static let badHeaders: [([Header], String)] = [
         (binary + [header("ce_id", "2")], "the header ce_id comes more than once"),
+        (binary + [header("ce_type", "t")], "the header ce_type comes more than once"),
+        (binary + structured, "the header content-type comes more than once"),
         (
-            binary + [header("ce_x", "2"), header("ce_x", "2")],
-            "the header ce_x comes more than once"
+            binary + [Header(name: Array("ce_id".utf8), value: [0xFF])],
+            "the header ce_id is not valid UTF-8"
         ),
         (
-            binary + [header("content-type", "application/json")],
-            "the header content-type comes more than once"
+            binary.dropFirst() + [header("ce_specversion", "")],
+            "the header ce_specversion is missing"
         ),
-        (
-            binary + [Header(name: Array("ce_x".utf8), value: [0xFF])],
-            "the header ce_x is not valid UTF-8"
-        ),
-        (binary + [Header(name: Array("ce_x".utf8), value: nil)], "the header ce_x has no value"),
         (Array(binary.dropFirst()), "the header ce_specversion is missing"),
         (binary.filter { $0 != header("ce_id", "1") }, "the header ce_id is missing"),
         (binary.filter { $0 != header("ce_source", "/n1") }, "the header ce_source is missing"),
@@ -174,11 +216,9 @@ struct CloudEventTests {
             binary.dropFirst() + [header("ce_specversion", "0.3")],
             #"the header ce_specversion must be "1.0", found "0.3""#
         ),
-        (binary + [header("ce_subject", "")], "the header ce_subject is empty"),
-        (binary + [header("ce_time", "yesterday")], "the header ce_time must be a time"),
         (
-            binary + [header("ce_subject", "a\u{1B}[0m")],
-            #"the header ce_subject holds a control character: "a\u{1b}[0m""#
+            binary.filter { $0 != header("ce_id", "1") } + [header("ce_id", "a\u{1B}[0m")],
+            #"the header ce_id holds a control character: "a\u{1b}[0m""#
         ),
         (
             [header("content-type", "application/cloudevents-batch+json")],
@@ -216,11 +256,6 @@ struct CloudEventTests {
             "is missing"
         ),
         (#"{"specversion":"1.0","id":"","source":"s","type":"t","data":{}}"#, "/id", "is empty"),
-        (
-            #"{"specversion":"1.0","id":"1","source":"s","type":"t","time":"x","data":{}}"#,
-            "/time",
-            "RFC 3339"
-        ),
         (#"{"specversion":"1.0","id":"1","source":"s","type":"t"}"#, "/data", "is missing"),
         (
             #"{"specversion":"1.0","id":"1","source":"s","type":"t","data_base64":"e30"}"#,

@@ -24,7 +24,7 @@ extension CloudEvent {
         var object = try value.object()
         if let type = object.member("datacontenttype"), !type.isNull {
             let text = try type.string()
-            guard MediaType(text) == .json else {
+            guard text.isEmpty || MediaType(text) == .json else {
                 throw type.invalid(
                     "the data must be JSON, such as \(dataContentType); found \(JSONExcerpt.quoted(text))"
                 )

@@ -150,7 +150,7 @@ extension CloudEvent {
         }
     }
 
-    /// Checks the attributes of an event.
+    /// Checks the attributes of an event. An optional attribute decides nothing, so an invalid one counts as absent.
     ///
     /// - Parameters:
     ///   - text: returns the text of an attribute; nil if it is missing.
@@ -160,24 +160,24 @@ extension CloudEvent {
         text: (Attribute) throws(Failure) -> String?,
         refuse: (Attribute, String) -> Failure
     ) throws(Failure) {
-        func checked(_ attribute: Attribute) throws(Failure) -> String? {
-            let value = try text(attribute)
-            let trouble =
-                if let value { Self.trouble(value, attribute) } else {
-                    attribute.isRequired ? "is missing" : nil
-                }
-            if let trouble { throw refuse(attribute, trouble) }
+        func required(_ attribute: Attribute) throws(Failure) -> String {
+            guard let value = try text(attribute) else { throw refuse(attribute, "is missing") }
+            if let trouble = Self.trouble(value, attribute) { throw refuse(attribute, trouble) }
             return value
         }
-        _ = try checked(.specVersion)
+        func optional(_ attribute: Attribute) -> String? {
+            guard let value = try? text(attribute), Self.trouble(value, attribute) == nil else {
+                return nil
+            }
+            return attribute == .time && RFC3339.milliseconds(value) == nil ? nil : value
+        }
+        _ = try required(.specVersion)
         self.init(
-            id: try checked(.id) ?? "", source: try checked(.source) ?? "",
-            type: try checked(.type) ?? "", time: try checked(.time),
-            subject: try checked(.subject), correlation: try checked(.correlation),
-            causation: try checked(.causation), traceParent: try checked(.traceParent),
-            traceState: try checked(.traceState), mode: mode)
-        // A publisher may have an extension of its own with this name, of any type.
-        authenticated = try? checked(.authenticated)
+            id: try required(.id), source: try required(.source), type: try required(.type),
+            time: optional(.time), subject: optional(.subject), correlation: optional(.correlation),
+            causation: optional(.causation), traceParent: optional(.traceParent),
+            traceState: optional(.traceState), mode: mode)
+        authenticated = optional(.authenticated)
     }
 
     private static func hasControlCharacter(_ text: String) -> Bool {
@@ -197,13 +197,7 @@ extension CloudEvent {
         if hasControlCharacter(value) {
             return "holds a control character: \(JSONExcerpt.quoted(value))"
         }
-        switch attribute {
-        case .specVersion where !NameOrder.areEqual(value, specVersion):
-            return "must be \"\(specVersion)\", found \(JSONExcerpt.quoted(value))"
-        case .time where RFC3339.milliseconds(value) == nil:
-            return "must be a time as 2006-01-02T15:04:05Z (RFC 3339), found "
-                + JSONExcerpt.quoted(value)
-        default: return nil
-        }
+        guard attribute == .specVersion, !NameOrder.areEqual(value, specVersion) else { return nil }
+        return "must be \"\(specVersion)\", found \(JSONExcerpt.quoted(value))"
     }
 }

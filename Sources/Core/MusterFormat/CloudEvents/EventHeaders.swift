@@ -1,13 +1,18 @@
 package import MusterValues
 
 /// The CloudEvents headers of a record. Other headers are ignored.
+///
+/// SDKs and relays write unset attributes as headers without a value or with an empty one, and add their headers to those
+/// that a record has. So such a header counts as absent, and the last of several counts. Only a header that decides
+/// something may not contradict itself: a required attribute of a binary event, and the content type.
 package struct EventHeaders {
     /// The known attributes, by their index.
     private var values = InlineArray<11, String?>(repeating: nil)
+    /// Whether a required attribute is present. A relay may add a trace to any record.
     private var hasAttributes = false
     private var contentType: String?
-    private var unknown: Set<[UInt8]> = []
-    /// What is wrong with the first invalid header.
+    private var areContentTypesAtOdds = false
+    /// What is wrong with the first invalid header of a required attribute.
     private var refusal: JSONReadError?
     /// The size of all headers.
     private(set) var size = 0
@@ -24,35 +29,40 @@ package struct EventHeaders {
     ///
     /// - Parameters:
     ///   - name: borrowed for the call, like the value.
-    ///   - value: nil is a missing value, which differs from an empty one.
+    ///   - value: nil if it has none.
     package mutating func note(
         _ name: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer?
     ) {
         size += name.count + (value?.count ?? 0)
-        if refusal != nil { return }
-        do {
-            try take(name, value)
-        } catch {
-            refusal = error
+        guard let value, !value.isEmpty else { return }
+        if Self.are(name, CloudEvent.contentTypeHeader) {
+            noteContentType(QuotedString.content(of: String(decoding: value, as: UTF8.self)))
+        } else if let index = Self.attribute(name).flatMap({ Self.index(of: $0) }),
+            let attribute = CloudEvent.Attribute(rawValue: index)
+        {
+            note(attribute, Self.text(value))
         }
     }
 
-    private mutating func take(
-        _ name: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer?
-    ) throws(JSONReadError) {
-        if Self.are(name, CloudEvent.contentTypeHeader) {
-            if contentType != nil { throw Self.repeated(name) }
-            contentType = QuotedString.content(of: try Self.text(name, value))
-        } else if let attribute = Self.attribute(name) {
-            let text = try Self.text(name, value)
-            if let index = Self.index(of: attribute) {
-                if values[index] != nil { throw Self.repeated(name) }
-                values[index] = text
-                hasAttributes = true
-            } else if !unknown.insert([UInt8](name)).inserted {
-                throw Self.repeated(name)
+    private mutating func noteContentType(_ text: String) {
+        if text.isEmpty { return }
+        if let contentType, MediaType(contentType) != MediaType(text) {
+            areContentTypesAtOdds = true
+        }
+        contentType = text
+    }
+
+    /// - Parameter text: nil if the value is not UTF-8.
+    private mutating func note(_ attribute: CloudEvent.Attribute, _ text: String?) {
+        if attribute.isRequired {
+            hasAttributes = true
+            if text == nil {
+                refusal = refusal ?? Self.refusal(attribute, "is not valid UTF-8")
+            } else if let known = values[attribute.rawValue], known != text {
+                refusal = refusal ?? Self.refusal(attribute, Self.contradiction)
             }
         }
+        if let text { values[attribute.rawValue] = text }
     }
 
     /// The name of the attribute that a header contains; nil if it is another header.
@@ -81,45 +91,39 @@ package struct EventHeaders {
     ///
     /// - Throws: what is wrong with the headers.
     func mode() throws(JSONReadError) -> CloudEvent.Mode {
-        if let refusal { throw refusal }
+        if areContentTypesAtOdds {
+            throw JSONReadError(sentence: "the header content-type \(Self.contradiction)")
+        }
         return try Self.mode(contentType, hasAttributes: hasAttributes)
     }
 
     /// The event of a record in binary mode.
     func event() throws(JSONReadError) -> CloudEvent {
+        if let refusal { throw refusal }
         // Some clients write each header as a JSON string. Otherwise an id may have quotes of its own.
         let areQuoted = values[CloudEvent.Attribute.specVersion.rawValue]?.hasPrefix("\"") == true
         return try CloudEvent(mode: .binary) { attribute throws(JSONReadError) -> String? in
             let isQuotable = areQuoted || attribute == .type || attribute == .time
             return values[attribute.rawValue].map { isQuotable ? QuotedString.content(of: $0) : $0 }
         } refuse: { attribute, trouble in
-            JSONReadError(
-                sentence: "the header \(attribute.headerName) \(trouble)")
+            Self.refusal(attribute, trouble)
         }
     }
 
-    private static func text(
-        _ name: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer?
-    ) throws(JSONReadError) -> String {
-        guard let value else { throw refusal(name, "has no value") }
-        return try value.withMemoryRebound(to: UInt8.self) { bytes throws(JSONReadError) in
-            // Where the text is damaged is of no interest.
-            guard let text = try? UTF8Span(validating: bytes.span) else {
-                throw refusal(name, "is not valid UTF-8")
-            }
+    /// Nil if the bytes are not UTF-8.
+    private static func text(_ value: UnsafeRawBufferPointer) -> String? {
+        value.withMemoryRebound(to: UInt8.self) { bytes in
+            guard let text = try? UTF8Span(validating: bytes.span) else { return nil }
             return String(copying: text)
         }
     }
 
-    private static func repeated(_ name: UnsafeRawBufferPointer) -> JSONReadError {
-        refusal(name, "comes more than once")
-    }
+    private static let contradiction = "comes more than once, with different values"
 
-    private static func refusal(
-        _ name: UnsafeRawBufferPointer, _ trouble: String
-    ) -> JSONReadError {
-        let name = JSONExcerpt.escaped(String(decoding: name, as: UTF8.self), charactersMax: 60)
-        return JSONReadError(sentence: "the header \(name) \(trouble)")
+    private static func refusal(_ attribute: CloudEvent.Attribute, _ trouble: String)
+        -> JSONReadError
+    {
+        JSONReadError(sentence: "the header \(attribute.headerName) \(trouble)")
     }
 
     /// Without attributes in the headers, the value must contain the complete event. Some libraries
