@@ -21,6 +21,28 @@ struct ContractTests {
         }
     }
 
+    @Test(arguments: Backend.direct)
+    func `a run of appends ends at its first failure`(backend: Backend) async throws {
+        try await backend.withLog { log in
+            let handle = await log.handle
+            func isWritten(_ text: String, _ order: AppendOrder) async -> Bool {
+                var new = record(text)
+                new.order = order
+                return (try? await handle.append(new)) != nil
+            }
+            let tooLarge = String(repeating: "x", count: NewRecord.storedBytesMax + 1)
+            let run = await [
+                isWritten("a", .first), isWritten(tooLarge, .next), isWritten("b", .next),
+            ]
+            let later = await [
+                isWritten("c", .free), isWritten("d", .first), isWritten("e", .next),
+            ]
+            #expect(run + later == [true, false, false, true, true, true])
+            let read = try await handle.read(4, of: journal)
+            #expect(read.map(text) == ["a", "c", "d", "e"])
+        }
+    }
+
     @Test(arguments: Backend.plain)
     func `appends in flight are stored and completed in the order of submission`(backend: Backend)
         async throws

@@ -20,6 +20,7 @@ extension AnyCluster: ManagedState {
     package var hasLargeDecisions: Bool {
         either({ $0.hasLargeDecisions }, { $0.hasLargeDecisions })
     }
+    package var publishesInOrder: Bool { list != nil }
     package var nodeNames: [NodeID] { either({ $0.nodeNames }, { $0.nodeNames }) }
     package var forgotten: [NodeID] { either({ $0.forgotten }, { $0.forgotten }) }
     package var commandsToPublishAgain: [Outgoing] {

@@ -31,6 +31,7 @@ extension MemberList: ManagedState {
     package var snapshotDistanceMin: Int { nodes.all.count }
     package var hasLargeDecisions: Bool { false }
 
+    package var publishesInOrder: Bool { true }
     package var nodeNames: [NodeID] { nodes.all.map(\.name).sorted() }
 
     package var commandsToPublishAgain: [Outgoing] {

@@ -22,6 +22,8 @@ package protocol ManagedState: ClusterFold where Decision: ManagedDecision {
     /// Whether a few decisions can be larger than the whole state.
     var hasLargeDecisions: Bool { get }
 
+    /// Whether readers rely on the order of its commands and views, because they have versions.
+    var publishesInOrder: Bool { get }
     /// The nodes that have a view in the topic `members`, in order.
     var nodeNames: [NodeID] { get }
     /// The last forgotten nodes, whose views were removed.
@@ -42,6 +44,7 @@ package protocol ManagedState: ClusterFold where Decision: ManagedDecision {
 
 extension ManagedState {
     package var leaseToProve: Duration? { nil }
+    package var publishesInOrder: Bool { false }
 }
 
 /// What a manager needs to know about a decision.

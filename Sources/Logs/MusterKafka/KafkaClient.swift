@@ -45,11 +45,12 @@ final class KafkaClient: @unchecked Sendable {
     /// - Parameters:
     ///   - own: the properties that this client needs. They override the defaults, and the
     ///     user's properties override them.
+    ///   - fixed: properties that override those of the user.
     ///   - onRebalance: called while a member of a group polls.
     /// - Throws: `badProperty` if librdkafka rejects a property.
     init(
         _ type: rd_kafka_type_t, _ settings: KafkaSettings, _ own: [(String, String)],
-        onRebalance: Rebalance? = nil
+        fixed: [(String, String)] = [], onRebalance: Rebalance? = nil
     ) throws(LogError) {
         listener = Listener(settings, onRebalance: onRebalance)
         guard let conf = rd_kafka_conf_new() else {
@@ -58,7 +59,8 @@ final class KafkaClient: @unchecked Sendable {
         }
         let known = (Self.defaults(settings.options) + own).filter { KafkaLibrary.knows($0.0) }
         var buffer = [CChar](repeating: 0, count: 512)
-        for (name, value) in known + settings.properties.map({ ($0.name, $0.value) })
+        let ofUser = settings.properties.map { ($0.name, $0.value) }
+        for (name, value) in known + ofUser + fixed
         where rd_kafka_conf_set(conf, name, value, &buffer, buffer.count) != RD_KAFKA_CONF_OK {
             rd_kafka_conf_destroy(conf)
             let isLacking = name.hasPrefix("sasl.oauthbearer.") && !KafkaLibrary.hasTokens

@@ -10,6 +10,8 @@ package final class KafkaLog: EventLog {
 
     private let access: KafkaAccess
     private let producer: KafkaProducer
+    /// Only managers append runs, so no other process connects this one.
+    private let producerOfRuns: KafkaProducer
     private let replacements: AsyncStream<Void>.Continuation
     private let state = Mutex(State())
 
@@ -31,7 +33,8 @@ package final class KafkaLog: EventLog {
         let (stream, replacements) = AsyncStream.makeStream(
             of: Void.self, bufferingPolicy: .bufferingNewest(1))
         (producerReplacements, self.replacements) = (stream, replacements)
-        producer = KafkaProducer(access, known: known) { replacements.yield() }
+        producer = KafkaProducer(access, for: .freeAppends, known: known) { replacements.yield() }
+        producerOfRuns = KafkaProducer(access, for: .runs, known: known) { replacements.yield() }
     }
 
     /// Connects to the brokers of a URL.
@@ -73,7 +76,7 @@ package final class KafkaLog: EventLog {
     package var faults: [BrokerFault] { access.faults }
 
     package func submit(_ record: NewRecord, completion: @escaping AppendCompletion) {
-        producer.submit((record, completion))
+        (record.order == .free ? producer : producerOfRuns).submit((record, completion))
     }
 
     package func makeReader() async throws(LogError) -> any LogReader {
@@ -155,13 +158,16 @@ package final class KafkaLog: EventLog {
 
     package func assignments(group: String, member: String) -> AsyncStream<Set<Int32>> {
         let (stream, continuation) = AsyncStream.makeStream(of: Set<Int32>.self)
-        let membership = KafkaMembership(continuation)
+        // Another manager may take over now, and views that arrive later would be outdated.
+        let membership = KafkaMembership(
+            continuation, lost: { [producerOfRuns] in producerOfRuns.abandonAppends() })
         let isTaken = state.withLock { state in
             state.tidy()
             if !state.isClosed { state.memberships.append(membership) }
             return !state.isClosed
         }
         if isTaken {
+            producerOfRuns.start()
             membership.start(access, group: group, beside: producer) { [weak self] in
                 self?.fail($0)
             }
@@ -185,7 +191,9 @@ package final class KafkaLog: EventLog {
             return all
         }
         for membership in memberships { await membership.end() }
+        async let runsEnded: Void = producerOfRuns.close()
         await producer.close()
+        await runsEnded
         for reader in readers { await reader.close() }
         await access.close()
         replacements.finish()

@@ -8,13 +8,19 @@ import MusterValues
 /// then informs the group at once.
 final class KafkaMembership: Sendable {
     private let stream: AsyncStream<Set<Int32>>.Continuation
+    private let lost: @Sendable () -> Void
     private let leaving = Latch()
     /// Opened when the group has accepted the member, with or without partitions.
     private let taken = Latch()
     private let ended = Latch()
 
-    /// - Parameter stream: gets the assigned partitions after each change.
-    init(_ stream: AsyncStream<Set<Int32>>.Continuation) { self.stream = stream }
+    /// - Parameters:
+    ///   - stream: gets the assigned partitions after each change.
+    ///   - lost: called when the member's session has ended without its consent.
+    init(_ stream: AsyncStream<Set<Int32>>.Continuation, lost: @escaping @Sendable () -> Void) {
+        self.stream = stream
+        self.lost = lost
+    }
 
     /// - Parameters:
     ///   - producer: the producer of the same log. A member that cannot write is useless, so its
@@ -60,6 +66,7 @@ final class KafkaMembership: Sendable {
                 guard isAssigned, let partitions else {
                     // The old owner keeps working until the new one has taken over. Correctness
                     // does not depend on ownership.
+                    if rd_kafka_assignment_lost(client) != 0 { lost() }
                     rd_kafka_assign(client, nil)
                     return
                 }

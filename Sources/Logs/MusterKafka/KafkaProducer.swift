@@ -14,6 +14,22 @@ import Synchronization
 /// Its appends in flight then fail, but their records may be in the log or arrive later. Only
 /// reading the log shows this.
 final class KafkaProducer: Sendable {
+    /// Which records a producer gets.
+    enum Purpose {
+        case freeAppends
+        /// See `AppendOrder`. librdkafka would give up an old record after its time-out or a refusal, and go on with
+        /// younger ones. Here no record times out, and a refusal is a fatal error.
+        case runs
+
+        var properties: [(String, String)] {
+            switch self {
+            case .freeAppends: []
+            case .runs: [("enable.gapless.guarantee", "true"), ("message.timeout.ms", "0")]
+            }
+        }
+    }
+
+    private let purpose: Purpose
     private let known: Set<Topic>
     private let access: KafkaAccess
     private var query: KafkaQuery { access.query }
@@ -33,6 +49,9 @@ final class KafkaProducer: Sendable {
         /// Whether new submissions are rejected.
         var isClosed = false
         var refusal: LogError?
+        var runs = AppendRuns()
+        /// Whether the thread has to drop the records that are not written yet.
+        var isAbandoning = false
         /// The topics in which the time of a record is the producer's time.
         var topicsWithPublisherTimes: Set<Topic> = []
         /// What the brokers said about their replicas after the last time-out. Many appends fail at once.
@@ -58,8 +77,10 @@ final class KafkaProducer: Sendable {
     ///     each has no delay.
     ///   - replaced: called after a producer was replaced.
     init(
-        _ access: KafkaAccess, known: Set<Topic>, replaced: @escaping @Sendable () -> Void
+        _ access: KafkaAccess, for purpose: Purpose, known: Set<Topic>,
+        replaced: @escaping @Sendable () -> Void
     ) {
+        self.purpose = purpose
         self.access = access
         options = access.query.options
         self.known = known
@@ -84,17 +105,20 @@ final class KafkaProducer: Sendable {
         let bytes = submission.record.bytes
         state.withLock { state in
             if state.isClosed {
-                fail(submission, state.refusal ?? .closed(log: options.url))
+                fail(submission, state.refusal ?? .closed(log: options.url), &state)
             } else if bytes > NewRecord.bytesMax {
                 fail(
                     submission,
-                    .tooLarge(log: options.url, bytes: bytes, limit: NewRecord.bytesMax))
+                    .tooLarge(log: options.url, bytes: bytes, limit: NewRecord.bytesMax), &state)
             } else if !state.waiting.isEmpty || !produce(submission, &state) {
                 state.waiting.append(submission)
             }
         }
         start()
     }
+
+    /// Fails the appends that wait for the brokers, by replacing the producer.
+    func abandonAppends() { state.withLock { $0.isAbandoning = true } }
 
     /// Lets librdkafka learn of added partitions now. It would refuse records for them for minutes.
     func refreshPartitions() throws(LogError) {
@@ -104,12 +128,17 @@ final class KafkaProducer: Sendable {
 
     /// Completes a submission that is not written, on another thread: a completion never runs
     /// inside `submit`.
-    private func fail(_ submission: Submission, _ error: LogError) {
+    private func fail(_ submission: Submission, _ error: LogError, _ state: inout State) {
+        state.runs.noteFailure(of: submission.record, error)
         refusals.async { self.complete(submission, .failure(error)) }
     }
 
     private func complete(_ submission: Submission, _ result: Result<Appended, LogError>) {
-        let fault = if case .failure(let error) = result { error.fault } else { BrokerFault?.none }
+        var fault: BrokerFault?
+        if case .failure(let error) = result {
+            fault = error.fault
+            state.withLock { $0.runs.noteFailure(of: submission.record, error) }
+        }
         access.note(
             fault,
             in: fault?.cause == .recordSize
@@ -143,6 +172,10 @@ final class KafkaProducer: Sendable {
         let record = submission.record
         guard let live = state.live, let topic = live.handle(of: record.partition.topic)
         else { return false }
+        if let refusal = state.runs.refusal(of: record) {
+            fail(submission, refusal, &state)
+            return true
+        }
         let headers = Self.headers(record.headers)
         // Owner: librdkafka, until its delivery report for the message. If it does not accept the
         // message, this function remains the owner.
@@ -160,7 +193,7 @@ final class KafkaProducer: Sendable {
         if code == RD_KAFKA_RESP_ERR__QUEUE_FULL || code == RD_KAFKA_RESP_ERR__FATAL {
             return false
         }
-        fail(submission, Self.error(code, of: submission, live))
+        fail(submission, Self.error(code, of: submission, live), &state)
         return true
     }
 
@@ -312,7 +345,7 @@ final class KafkaProducer: Sendable {
                     ("queue.buffering.max.messages", "500000"),
                     ("queue.buffering.max.kbytes", "262144"), ("compression.type", "lz4"),
                     ("topic.metadata.propagation.max.ms", "5000"),
-                ])
+                ], fixed: purpose.properties)
             for topic in known { live.handle(of: topic) }
             state.withLock { $0.live = live }
             return live
@@ -343,6 +376,9 @@ final class KafkaProducer: Sendable {
         while true {
             rd_kafka_poll(live.handle, 20)
             if let failure = Self.failure(of: live) { return failure }
+            if state.withLock({ exchange(&$0.isAbandoning, with: false) }) {
+                return .unavailable(log: options.url, reason: "this manager has lost its group")
+            }
             if !access.isCurrent(live) { return nil }
             let isClosing = state.withLock { state in
                 let taken = state.waiting.firstIndex { !produce($0, &state) }

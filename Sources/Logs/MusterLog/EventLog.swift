@@ -36,7 +36,7 @@ package protocol EventLog: AnyObject, Sendable {
     ///
     /// After a failure the record may be in the log, or may still arrive later (a produce request
     /// to Kafka can be late). Only reading the log shows this. Later records may be in the log
-    /// without the failed one.
+    /// without the failed one, unless they continue its run (`AppendOrder`).
     func submit(_ record: NewRecord, completion: @escaping AppendCompletion)
 
     /// Creates a reader with its own positions, for one task at a time. The reader must be closed.

@@ -10,6 +10,8 @@ package struct NewRecord: Hashable, Sendable {
     package var headers: [Header]
     /// nil: a tombstone. This differs from an empty value.
     package var value: [UInt8]?
+    /// It is not stored. A log over HTTPS ignores it: no manager runs there.
+    package var order = AppendOrder.free
 
     package init(
         _ partition: TopicPartition, key: [UInt8]?, headers: [Header] = [], value: [UInt8]?

@@ -12,6 +12,7 @@ struct AppendGroup {
     private(set) var written: [TopicPartition: Int64] = [:]
     private var version: LogTable.Version?
     private var isDated = false
+    private var runs = AppendRuns()
 
     init(_ table: LogTable, _ clock: AppendClock) {
         self.table = table
@@ -43,12 +44,18 @@ struct AppendGroup {
             }
             return try table.write { () throws(LogError) in
                 try refresh()
-                return try submissions.map { submission throws(LogError) in
-                    try insert(submission.record)
+                return try submissions.map {
+                    submission throws(LogError) -> Result<Appended, LogError> in
+                    let record = submission.record
+                    if let refusal = runs.refusal(of: record) { return .failure(refusal) }
+                    let result = try insert(record)
+                    if case .failure(let error) = result { runs.noteFailure(of: record, error) }
+                    return result
                 }
             }
         } catch {
             forget()
+            for submission in submissions { runs.noteFailure(of: submission.record, error) }
             throw error
         }
     }

@@ -19,6 +19,7 @@ package final class FaultyLog: WrappedLog {
         var lateReads = 0
         /// The error of every append; nil: appending works.
         var appendFailure: LogError?
+        var runs = AppendRuns()
     }
 
     package init(_ base: any EventLog) { self.base = base }
@@ -60,9 +61,12 @@ package final class FaultyLog: WrappedLog {
     }
 
     package func submit(_ record: NewRecord, completion: @escaping AppendCompletion) {
-        if let failure = state.withLock({ $0.appendFailure }) {
-            return queue.async { completion(.failure(failure)) }
+        let failure = state.withLock { state in
+            let failure = state.appendFailure ?? state.runs.refusal(of: record)
+            if let failure { state.runs.noteFailure(of: record, failure) }
+            return failure
         }
+        if let failure { return queue.async { completion(.failure(failure)) } }
         base.submit(record, completion: completion)
     }
 

@@ -15,6 +15,8 @@ struct ChangedViews: Sendable {
     /// Whether a view could not be published and waits for the next attempt.
     var hasFailed: Bool { changes.contains { $0.retryAt > .zero } }
 
+    var isEmpty: Bool { changes.isEmpty }
+
     struct Change: Sendable {
         let pipeline: Int
         let node: NodeID

@@ -24,6 +24,7 @@ extension DecisionLoop {
             }
         }
         reader.finish(batch)
+        openViewGateIfJournalIsRead(partition)
         publisher.publishChangedViews(publisherContext, &effects)
         finishCheckpointIfRead()
         startPublishing(partition)
@@ -52,7 +53,7 @@ extension DecisionLoop {
             }
             confirm(accepted)
             if owned.look(partition, { $0.publishes }) == true {
-                publisher.publishResults(of: accepted, in: partition, publisherContext, &effects)
+                publisher.publishResults(of: accepted, publisherContext, &effects)
             }
             if case .inputsLost(let place, _, _, _)? = cause {
                 // The offsets from which this manager reads inputs are out of date.
@@ -71,6 +72,9 @@ extension DecisionLoop {
                     in: applied.decision, number: applied.head.sequence, of: cluster)
             }
         } else {
+            publisher.updateGate(of: reader.clusters.span[index].partition) { [now] in
+                $0.noteDecisionOfOtherManager(now: now)
+            }
             // Another manager has decided, so this manager's answers rest on an outdated state.
             if !pipelines[index].window.inFlight.isEmpty || !pipelines[index].ledger.waiting.isEmpty
             {
@@ -101,9 +105,13 @@ extension DecisionLoop {
     // MARK: Appends
 
     mutating func handleAcknowledgement(_ token: UInt64, _ place: Appended) {
-        if publisher.acknowledge(token) != nil || acknowledgeProbe(token, at: place.offset) {
+        if let publication = publisher.acknowledge(token) {
+            if let index = publication.viewPipeline {
+                noteViewAppended(of: index, at: place.offset)
+            }
             return
         }
+        if acknowledgeProbe(token, at: place.offset) { return }
         clock.note(place.appended, isLive: true, from: .managers, now: now)
         guard let index = pipelinesByDecisionToken[token],
             pipelines[index].window.acknowledge(token, at: place.offset)
@@ -117,6 +125,9 @@ extension DecisionLoop {
         if probes.fail(token, error, &effects) { return }
         if let publication = publisher.fail(token, error, now: now, &effects) {
             if case .snapshot(let index, _) = publication { snapshots.noteFailure(of: index) }
+            if let index = publication.viewPipeline {
+                publisher.updateGate(of: reader.clusters.span[index].partition) { $0.doubt() }
+            }
             return
         }
         guard let index = pipelinesByDecisionToken[token] else { return }
@@ -160,6 +171,11 @@ extension DecisionLoop {
                         + "the log lost its tail")
             }
             finishCheckpointIfRead()
+        } else {
+            for partition in owned.keys {
+                publisher.updateGate(of: partition) { $0.noteJournalEnd(end, token: token) }
+                openViewGateIfJournalIsRead(partition)
+            }
         }
     }
 

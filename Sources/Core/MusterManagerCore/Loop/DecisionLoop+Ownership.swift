@@ -40,6 +40,8 @@ extension DecisionLoop {
         }
         lost[partition] = nil
         checkpointer.release(partition)
+        // The next owner publishes all views.
+        publisher.updateGate(of: partition) { _ = $0.takeWaitingViews() }
         for index in pipelines.indices {
             let count = pipelines[index].ledger.queue.count
             pipelines[index].ledger.releasePartitions { [reader] in
@@ -121,6 +123,7 @@ extension DecisionLoop {
         else { return }
         let listener = settings.identity.id.low &+ effects.nextToken()
         owned.update(partition) { $0.beginPublishing(listener: listener) }
+        publisher.updateGate(of: partition) { [now] in $0.noteCaughtUp(now: now) }
         addMissingPipelines()
         for index in pipelines.indices where reader.clusters.span[index].partition == partition {
             pipelines[index].machine.beginPublishing()

@@ -27,6 +27,7 @@ package import MusterValues
 /// | `LogProbes`, `LogGaps`, `ProofNeeds` | When has the log worked, and which clusters have to know? |
 /// | `BlindnessDetector` | Could the silence of nodes be this manager's own fault? |
 /// | `Checkpointer`, `SnapshotSchedule` | Where may the next manager start to read? |
+/// | `MembersEnd` | Has the topic `members` lost views, or got outdated ones? |
 /// | `LoopInvariants` | Do the components agree with each other? |
 ///
 /// No component knows the loop. The loop and its extensions pass values between them.
@@ -157,7 +158,9 @@ package struct DecisionLoop<Decoder: InputDecoder> {
         case .outOfRange(let position, let kept): handleOffsetOutOfRange(position, kept)
         case .heartbeatEnds(let ends): expectHeartbeats(upTo: ends)
         case .inputEnds(let ends, let asked): expectInputs(upTo: ends, asked: asked)
+        case .memberEnds(let ends): refillMembersIfNeeded(endingAt: ends)
         case .producerReplaced:
+            for partition in owned.keys { publisher.updateGate(of: partition) { $0.doubt() } }
             for index in pipelines.indices where !pipelines[index].window.inFlight.isEmpty {
                 reset(index)
             }

@@ -24,6 +24,8 @@ package enum LoopInput: Sendable {
     /// - Parameter asked: the journal partition of the `askInputEnds` that is answered; nil if the
     ///   driver sends the ends unasked.
     case inputEnds(SortedMap<TopicPartition, Offset>, asked: Int32?)
+    /// Where the partitions of `members` end. The driver has asked the log after it sent the previous report.
+    case memberEnds(SortedMap<TopicPartition, Offset>)
     /// The log's producer was replaced, so the appends in flight may or may not be written.
     case producerReplaced
     /// Finish what is in flight, write a checkpoint and end.

@@ -38,6 +38,7 @@ package struct OwnedPartition: Sendable {
     /// agent that sees a new value sends full reports again.
     private(set) var listener: UInt64?
     var inputBarrier = InputBarrier()
+    var membersEnd = MembersEnd()
 
     package init(
         beginToken: UInt64, checkpointOffsets: SortedMap<TopicPartition, Offset>?,

@@ -14,6 +14,8 @@ package import MusterValues
 /// - Commands and views follow from the confirmed state, never from a decision in flight.
 /// - They are published at least once. A repeated command has the same id.
 /// - A retry never publishes an outdated view or checkpoint: both are encoded anew at each attempt.
+/// - If a cluster `publishesInOrder`, none of its commands appears before all earlier ones (`CommandRuns`), and
+///   its views wait while another manager may have newer ones (`ViewGate`).
 ///
 /// Example: the append of n1's view fails, and two more decisions change n1 during the backoff. The
 /// retry publishes a single view, with the result of all three decisions.
@@ -24,9 +26,12 @@ package struct Publisher<Machine: StateMachine> {
     /// The number of appends so far, including retries.
     package private(set) var appendCount: UInt64 = 0
     private var changedViews = ChangedViews()
+    private var runs = CommandRuns()
+    /// By journal partition.
+    private var gates = SortedMap<Int32, ViewGate>()
     /// By the token of the append.
     private var inFlight: [UInt64: Publication] = [:]
-    /// Failed publications. Failed views wait in `changedViews` instead.
+    /// Failed publications. Failed views wait in `changedViews` instead, and ordered commands in `runs`.
     private var awaitingRetry: [Publication] = []
     private var retryAt: Duration = .zero
     private var consecutiveFailures = 0
@@ -55,6 +60,7 @@ package struct Publisher<Machine: StateMachine> {
 
     /// A record to append, or what is needed to encode its newest form.
     package enum Publication: Sendable {
+        /// It is ordered, unless the order of its record is `free`.
         case command(CommandID, NewRecord)
         /// The newest checkpoint of a partition.
         case checkpoint(Int32)
@@ -65,20 +71,37 @@ package struct Publisher<Machine: StateMachine> {
         case quarantine(Position, NewRecord)
         /// A snapshot is not retried, because a later checkpoint writes a newer snapshot.
         case snapshot(pipeline: Int, NewRecord)
+
+        /// The cluster, if this is a record of the topic `members`.
+        var viewPipeline: Int? {
+            switch self {
+            case .view(let index, _, _), .forgotten(let index, _): index
+            case .command, .checkpoint, .quarantine, .snapshot: nil
+            }
+        }
     }
 
     package init() {}
 
     package var isIdle: Bool {
-        inFlight.isEmpty && awaitingRetry.isEmpty && changedViews.due == nil
+        inFlight.isEmpty && awaitingRetry.isEmpty && changedViews.due == nil && !runs.canResume
+            && !gates.hasValue { $0.hasWaitingViews }
     }
 
     /// When `publishWhatIsDue` has work, in monotonic time; nil if nothing waits.
     var nextDue: Duration? {
-        awaitingRetry.isEmpty ? changedViews.due : min(retryAt, changedViews.due ?? retryAt)
+        var next = changedViews.due
+        if !awaitingRetry.isEmpty || runs.canResume { next = min(next ?? retryAt, retryAt) }
+        gates.eachValue { if let due = $0.due { next = min(next ?? due, due) } }
+        return next
     }
 
-    var unacknowledged: [Publication] { inFlight.values + awaitingRetry }
+    var unacknowledged: [Publication] {
+        inFlight.values + awaitingRetry + runs.waiting.map { Publication.command($0.id, $0.record) }
+    }
+
+    /// The cluster of each view in flight.
+    var clustersWithViewsInFlight: [Int] { inFlight.values.compactMap(\.viewPipeline) }
 
     /// The commands that are not known to be in the log.
     var unacknowledgedCommands: Set<CommandID> {
@@ -97,6 +120,8 @@ package struct Publisher<Machine: StateMachine> {
         var found: [String] = []
         if !inFlight.isEmpty { found.append("publishing \(inFlight.count)") }
         if !awaitingRetry.isEmpty { found.append("\(awaitingRetry.count) to be published") }
+        if runs.canResume { found.append("commands to be published again") }
+        if gates.hasValue({ $0.hasWaitingViews }) { found.append("views wait for their turn") }
         if changedViews.hasFailed { found.append("views to be published again") }
         return found
     }
@@ -107,8 +132,13 @@ package struct Publisher<Machine: StateMachine> {
     package mutating func publish(
         _ publication: Publication, _ context: Context, _ effects: inout LoopEffectBuffer
     ) {
-        let record: NewRecord
+        var record: NewRecord
         switch publication {
+        case .command(let id, let new) where new.order != .free:
+            guard let admitted = runs.admit(CommandRuns.Command(id: id, record: new)) else {
+                return
+            }
+            record = admitted
         case .command(_, let new), .quarantine(_, let new), .snapshot(_, let new):
             record = new
         case .checkpoint(let partition):
@@ -117,6 +147,7 @@ package struct Publisher<Machine: StateMachine> {
             else { return }
             record = NewRecord(checkpoint.outgoing(), partition)
         case .view(let index, let node, let correlation):
+            if holdsView(of: node, in: index, correlation, isForgotten: false, context) { return }
             let partition = context.clusters.span[index].partition
             guard
                 let view = context.pipelines.span[index].machine.view(
@@ -130,8 +161,14 @@ package struct Publisher<Machine: StateMachine> {
             let cluster = context.clusters.span[index]
             // The node came back and has a view again.
             if cluster.fold.knows(node) { return }
+            if holdsView(of: node, in: index, "", isForgotten: true, context) { return }
             record = NewRecord(
                 OutgoingRecord.forgotten(node, of: cluster.fold.id), cluster.partition)
+        }
+        // A view depends on no other. As a run of its own, it is dropped when this manager is deposed.
+        if let index = publication.viewPipeline, context.clusters.span[index].fold.publishesInOrder
+        {
+            record.order = .first
         }
         let token = effects.nextToken()
         inFlight[token] = publication
@@ -139,15 +176,40 @@ package struct Publisher<Machine: StateMachine> {
         effects.append(.append(token: token, record))
     }
 
+    /// Lets a view wait at its gate, if that is closed.
+    private mutating func holdsView(
+        of node: NodeID, in index: Int, _ correlation: String, isForgotten: Bool, _ context: Context
+    ) -> Bool {
+        let partition = context.clusters.span[index].partition
+        guard gates.look(partition, { $0.isOpen(now: context.now) }) == false,
+            context.clusters.span[index].fold.publishesInOrder
+        else { return false }
+        updateGate(of: partition) { $0.hold(index, node, correlation, isForgotten: isForgotten) }
+        return true
+    }
+
+    mutating func updateGate(of partition: Int32, _ change: (inout ViewGate) -> Void) {
+        gates.update(partition, default: ViewGate(), change)
+    }
+
+    private mutating func publish(
+        _ id: CommandID, _ command: OutgoingRecord, of index: Int, _ context: Context,
+        _ effects: inout LoopEffectBuffer
+    ) {
+        var record = NewRecord(command, context.clusters.span[index].partition)
+        if context.clusters.span[index].fold.publishesInOrder { record.order = .next }
+        publish(.command(id, record), context, &effects)
+    }
+
     /// Publishes the commands of an accepted record, and notes which views it changes.
     mutating func publishResults(
-        of accepted: Reader.Accepted, in partition: Int32, _ context: Context,
+        of accepted: Reader.Accepted, _ context: Context,
         _ effects: inout LoopEffectBuffer
     ) {
         let (index, state) = (accepted.index, context.clusters.span[accepted.index].fold)
         for applied in accepted.decisions {
             for (id, record) in applied.decision.commands(of: state.id, at: applied.head) {
-                publish(.command(id, NewRecord(record, partition)), context, &effects)
+                publish(id, record, of: index, context, &effects)
             }
             let correlation = applied.decision.correlation
             for node in applied.left { changedViews.note(index, node, correlation) }
@@ -165,7 +227,13 @@ package struct Publisher<Machine: StateMachine> {
 
     /// Publishes the newest form of each changed view, and removes the views of forgotten nodes.
     mutating func publishChangedViews(_ context: Context, _ effects: inout LoopEffectBuffer) {
-        for change in changedViews.take(at: context.now) {
+        publish(changedViews.take(at: context.now), context, &effects)
+    }
+
+    private mutating func publish(
+        _ changes: [ChangedViews.Change], _ context: Context, _ effects: inout LoopEffectBuffer
+    ) {
+        for change in changes {
             // The next owner of the partition publishes all views.
             if context.owned[context.clusters.span[change.pipeline].partition] == nil { continue }
             if change.isForgotten {
@@ -181,12 +249,17 @@ package struct Publisher<Machine: StateMachine> {
     mutating func republishEverything(
         of index: Int, _ context: Context, _ effects: inout LoopEffectBuffer
     ) {
-        let state = context.clusters.span[index].fold
-        let partition = context.clusters.span[index].partition
-        for (id, record) in state.commandsToPublishAgain
+        for (id, record) in context.clusters.span[index].fold.commandsToPublishAgain
         where !DeliberateBug.outstandingCommandsForgotten.isOn {
-            publish(.command(id, NewRecord(record, partition)), context, &effects)
+            publish(id, record, of: index, context, &effects)
         }
+        republishViews(of: index, context, &effects)
+    }
+
+    mutating func republishViews(
+        of index: Int, _ context: Context, _ effects: inout LoopEffectBuffer
+    ) {
+        let state = context.clusters.span[index].fold
         for node in state.nodeNames {
             publish(.view(pipeline: index, node, correlation: ""), context, &effects)
         }
@@ -204,15 +277,33 @@ package struct Publisher<Machine: StateMachine> {
             awaitingRetry = []
             for publication in retried { publish(publication, context, &effects) }
         }
+        if context.now >= retryAt, runs.canResume {
+            for command in runs.takeResumable() {
+                publish(.command(command.id, command.record), context, &effects)
+            }
+        }
         if isStopping { changedViews.liftRateLimits() }
         if let due = changedViews.due, due <= context.now { publishChangedViews(context, &effects) }
+        if gates.hasValue({ $0.hasWaitingViews }) { publishWaitingViews(context, &effects) }
+    }
+
+    private mutating func publishWaitingViews(_ context: Context, _ effects: inout LoopEffectBuffer)
+    {
+        for partition in gates.keys {
+            var views: [ChangedViews.Change] = []
+            updateGate(of: partition) { gate in
+                gate.askForJournalEndIfNeeded(of: partition, &effects)
+                if gate.isOpen(now: context.now) { views = gate.takeWaitingViews() }
+            }
+            publish(views, context, &effects)
+        }
     }
 
     // MARK: Results of appends
 
     /// - Returns: what was published; nil if the token belongs to no publication.
     package mutating func acknowledge(_ token: UInt64) -> Publication? {
-        guard let publication = inFlight.removeValue(forKey: token) else { return nil }
+        guard let publication = takeFromFlight(token) else { return nil }
         consecutiveFailures = 0
         return publication
     }
@@ -221,7 +312,7 @@ package struct Publisher<Machine: StateMachine> {
     package mutating func fail(
         _ token: UInt64, _ error: LogError, now: Duration, _ effects: inout LoopEffectBuffer
     ) -> Publication? {
-        guard let publication = inFlight.removeValue(forKey: token) else { return nil }
+        guard let publication = takeFromFlight(token) else { return nil }
         if case .snapshot = publication {
             effects.log(.warning, "a snapshot was not written: \(error)")
         } else if case .tooLarge = error {
@@ -233,13 +324,23 @@ package struct Publisher<Machine: StateMachine> {
                 effects.log(.warning, "publishing failed and will be repeated: \(error)")
             }
             consecutiveFailures += 1
-            scheduleRetry(of: publication)
+            scheduleRetry(of: publication, token: token)
         }
         return publication
     }
 
-    private mutating func scheduleRetry(of publication: Publication) {
+    private mutating func takeFromFlight(_ token: UInt64) -> Publication? {
+        let publication = inFlight.removeValue(forKey: token)
+        if case .command(_, let record)? = publication, record.order != .free {
+            runs.noteResult(in: record.partition.partition)
+        }
+        return publication
+    }
+
+    private mutating func scheduleRetry(of publication: Publication, token: UInt64) {
         switch publication {
+        case .command(let id, let record) where record.order != .free:
+            runs.retry(CommandRuns.Command(id: id, record: record), token: token)
         case .view(let pipeline, let node, let correlation):
             changedViews.fail(pipeline, node, correlation, until: retryAt)
         case .forgotten(let pipeline, let node):

@@ -4,6 +4,9 @@ internal import Synchronization
 /// time, so that their inputs do not wait until the next manager has taken over. Two managers may
 /// work on one partition meanwhile. The order of the journal decides whose decisions count.
 package final class HandOver: Sendable {
+    /// How long a manager's work continues after its partitions were released.
+    static let usualLength = Duration.seconds(1)
+
     private let length: Duration
     private let work: @Sendable (Set<Int32>) -> Void
     private let partitions = Mutex(Partitions())

@@ -28,10 +28,6 @@ final class ManagerSession: Sendable {
     /// Ends a pause of the reader.
     private let readerWakeUps = Mailbox<Void>()
 
-    /// How long work continues after the partitions were released, so that there is no gap before
-    /// the successor takes over. Two managers may work at the same time.
-    private static let handOverDuration: Duration = .seconds(1)
-
     /// An event for the loop.
     private enum Message: Sendable {
         case input(LoopInput)
@@ -76,6 +72,7 @@ final class ManagerSession: Sendable {
             tasks.addTask { await self.followReplacements() }
             tasks.addTask { await self.watchTopics() }
             tasks.addTask { await self.watchHeartbeats() }
+            tasks.addTask { await self.watchMembers() }
             tasks.addTask { await self.healthMonitor.run() }
             tasks.addTask { await self.healthMonitor.logFaults() }
             tasks.addTask { await self.presence.run() }
@@ -124,7 +121,7 @@ final class ManagerSession: Sendable {
     private func followAssignments(_ member: String) async {
         await withTaskGroup(of: Void.self) { tasks in
             tasks.addTask { [self] in
-                await HandOver(length: Self.handOverDuration) { [healthMonitor] in
+                await HandOver(length: HandOver.usualLength) { [healthMonitor] in
                     healthMonitor.assign($0)
                 }
                 .follow(log.assignments(group: options.group, member: member))
@@ -134,7 +131,7 @@ final class ManagerSession: Sendable {
             tasks.cancelAll()
         }
         // This task is cancelled at the end of the session, when the mailbox is not read.
-        try? await Task.sleep(for: Self.handOverDuration)
+        try? await Task.sleep(for: HandOver.usualLength)
         mailbox.send(.input(.stop))
     }
 
@@ -237,6 +234,19 @@ final class ManagerSession: Sendable {
             // The loop counts a failure as heartbeats that it cannot see.
             mailbox.send(
                 .input(.heartbeatEnds(try? await finder.heartbeatEnds(hiddenSince: recently))))
+        }
+    }
+
+    /// Regularly tells the loop where the topic `members` ends. Otherwise it would not notice that an idle
+    /// cluster's views are gone.
+    private func watchMembers() async {
+        // A cancellation ends the loop.
+        while (try? await Task.sleep(for: .seconds(3))) != nil {
+            // `watchTopics` reports a topic that cannot be reached.
+            guard let ranges = try? await log.ranges(of: [.members]) else { continue }
+            var ends = SortedMap<TopicPartition, Offset>()
+            for (place, range) in ranges { ends[place] = range.upperBound }
+            mailbox.send(.input(.memberEnds(ends)))
         }
     }
 

@@ -10,6 +10,7 @@ package final class MemoryLog: EventLog {
 
     private struct Handle {
         var isClosed = false
+        var runs = AppendRuns()
         var readers: [MemoryReader] = []
         var streams: [AsyncStream<Set<Int32>>.Continuation] = []
     }
@@ -21,8 +22,11 @@ package final class MemoryLog: EventLog {
 
     package func submit(_ record: NewRecord, completion: @escaping AppendCompletion) {
         handle.withLock { handle in
+            let refusal: LogError? =
+                handle.isClosed ? .closed(log: url) : handle.runs.refusal(of: record)
             let result: Result<Appended, LogError> =
-                handle.isClosed ? .failure(.closed(log: url)) : store.append(record, url: url)
+                refusal.map { .failure($0) } ?? store.append(record, url: url)
+            if case .failure(let error) = result { handle.runs.noteFailure(of: record, error) }
             store.completions.async { completion(result) }
         }
     }

@@ -175,6 +175,9 @@ package final class ListStage {
             if isReached, round.isMultiple(of: 2) { _ = try write(process.presence) }
             let ends = log.ends(of: log.partitions(of: .heartbeats))
             give(.heartbeatEnds(isReached ? ends : nil), to: process)
+            if isReached {
+                give(.memberEnds(log.ends(of: log.partitions(of: .members))), to: process)
+            }
         case .land(let record, let sender):
             inFlightCount -= 1
             if let sender {
@@ -211,7 +214,8 @@ package final class ListStage {
     }
 
     private func land(_ record: NewRecord, token: UInt64, of process: ManagerProcess) throws {
-        let fate = reachesLog(process) ? fate(record.partition.topic) : .lost
+        let isRefused = process.runs.refusal(of: record) != nil || !reachesLog(process)
+        let fate = isRefused ? .lost : fate(record.partition.topic)
         if fate != .written { trace?("an append to \(record.partition.topic.name) is \(fate)") }
         switch fate {
         case .written: return give(.appended(token: token, try write(record)), to: process)
@@ -224,9 +228,9 @@ package final class ListStage {
             inFlightCount += 1
             queue.add(.land(record, sender: nil), at: now + dice.time(1000, 3000))
         }
-        give(
-            .appendFailed(token: token, .unavailable(log: "simulated", reason: "a fault")),
-            to: process)
+        let error = LogError.unavailable(log: "simulated", reason: "a fault")
+        process.runs.noteFailure(of: record, error)
+        give(.appendFailed(token: token, error), to: process)
     }
 
     private func write(_ record: NewRecord) throws -> Appended {

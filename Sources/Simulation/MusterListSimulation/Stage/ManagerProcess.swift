@@ -20,6 +20,8 @@ final class ManagerProcess {
     /// It crashes instead of sending more appends than this; nil: never.
     var appendsUntilCrash: Int?
     var isStopping = false
+    /// What its connection to the log knows about failed appends.
+    var runs = AppendRuns()
     private(set) var hasEnded = false
 
     private let identity: ManagerIdentity
