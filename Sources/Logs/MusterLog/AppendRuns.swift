@@ -26,6 +26,7 @@ package struct AppendRuns: Sendable {
         return record.order == .next ? failures[record.partition] : nil
     }
 
+    /// Follows each failed append, before its completion is called.
     package mutating func noteFailure(of record: NewRecord, _ error: LogError) {
         if record.order != .free { failures[record.partition] = error }
     }

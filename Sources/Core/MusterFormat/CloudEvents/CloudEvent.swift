@@ -166,6 +166,7 @@ extension CloudEvent {
             return value
         }
         func optional(_ attribute: Attribute) -> String? {
+            // A publisher may have an extension of its own with this name, of any type.
             guard let value = try? text(attribute), Self.trouble(value, attribute) == nil else {
                 return nil
             }
