@@ -92,18 +92,6 @@ struct LocalNodeTests {
         }
     }
 
-    @Test func `of two processes with one name, the older one ends`() async throws {
-        try await MemoryCluster.with(nil) { world in
-            let older = try await LocalNode(Node("n1"), in: "orders", log: world.log)
-            let running = Task { try await older.run() }
-            try await synced(older)
-            try await synced(world.startWithoutData("n1"))
-            await #expect(throws: ClientError.leaseLost("a newer process has become the node n1")) {
-                try await running.value
-            }
-        }
-    }
-
     @Test func `own data is overwritten only by request, and a removed service is stopped`()
         async throws
     {

@@ -13,10 +13,10 @@ public enum ClientError: Error, Hashable, Sendable {
     /// The log cannot be used, or contains data that this version cannot read. An operator must
     /// check it.
     case unusable(String)
-    /// The node's data directory cannot be used: it belongs to another node, is in use, or is
-    /// damaged.
+    /// The node's data directory cannot be used: it is in use or damaged, or belongs to another
+    /// node of a Raft cluster.
     case folder(String)
-    /// The lease is lost, because a newer process of the node is running or its log failed
+    /// The lease is lost, because another process has become the node or its log failed
     /// permanently. Stop the service.
     case leaseLost(String)
 }

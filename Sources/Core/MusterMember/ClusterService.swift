@@ -20,6 +20,11 @@ public protocol ClusterService: Sendable {
     /// request overwrites that data. Throw if you cannot tell.
     var hasData: Bool { get async throws }
 
+    /// Optional: downloads the data of a member to a place where it is not in use, and does not count for `hasData`.
+    ///
+    /// `copy` follows, unless the node has got other data meanwhile. It then only has to put the download in place.
+    func fetch(from source: CopySource) async throws
+
     /// Replaces the node's data with that of a member. After an error, Muster orders another copy.
     func copy(from source: CopySource) async throws
 
@@ -29,6 +34,11 @@ public protocol ClusterService: Sendable {
     /// Stops serving, because the node was removed or `LocalNode.run` ends. It must keep the data, and a second
     /// call must do no harm. A removed node may be added again later.
     func stop() async throws
+}
+
+extension ClusterService {
+    /// Leaves all the work to `copy`.
+    public func fetch(from source: CopySource) async throws {}
 }
 
 /// The member from which a node copies its data.

@@ -1,5 +1,6 @@
+package import MusterLog
 internal import MusterLogChoice
-internal import MusterRuntime
+package import MusterRuntime
 package import MusterValues
 internal import Synchronization
 
@@ -62,18 +63,27 @@ public final class LocalNode: Sendable {
         let logger = Logger(level: .warning, sink: logSink.map(LogSink.init) ?? .standardError)
         let opened = try await MemberFeed(cluster, log: url, for: .publish, logger: logger)
         do {
-            session = try await NodeSession(node, in: opened)
+            session = try await NodeSession(node, in: id, link: .open(opened), logger: logger)
         } catch {
             await opened.close()
             throw error
         }
     }
 
+    /// A node of a list that opens its log while it runs, and again after each error. It has no `feed`.
+    package init(
+        _ node: Node, in id: ClusterID, logger: Logger,
+        opening open: @escaping @Sendable () async throws -> any EventLog
+    ) async throws {
+        (self.node, self.id) = (node, id)
+        session = try await NodeSession(node, in: id, link: .reopening(open), logger: logger)
+    }
+
     /// Whether the node has a log.
     public var mode: Mode { session == nil ? .standalone : .cluster }
 
     /// The members of the node's list; nil if standalone. `run` closes the feed at its end.
-    public var feed: MemberFeed? { session?.feed }
+    public var feed: MemberFeed? { session?.link.feed }
 
     /// What the manager has last published. A standalone node is `synced`.
     public var syncStatus: SyncStatus {
@@ -82,12 +92,23 @@ public final class LocalNode: Sendable {
         return own.node.isSynced == true ? .synced : .syncing
     }
 
+    /// Takes the node of a list out of traffic until `markReady`. It stays a member.
+    ///
+    /// After a call before `run`, the node starts without being ready.
+    public func markUnready(because reason: String = "") {
+        session?.unreadyReason.update { $0 = reason }
+    }
+
+    /// Takes back `markUnready`.
+    public func markReady() { session?.unreadyReason.update { $0 = nil } }
+
     /// Announces the node, sends its heartbeats, and lets the service carry out its commands. Call it once.
     ///
     /// It returns when its task is cancelled or the node has left. Before that, it ends running commands,
     /// announces the stop, calls the service's `stop`, and closes the log.
     ///
-    /// - Throws: `ClientError.leaseLost` if a newer process has become this node, and errors of `stop`.
+    /// - Throws: `ClientError.leaseLost` if this node was silent and another process has got its name, and
+    ///   errors of `stop`.
     public func run(_ service: some ClusterService) async throws {
         if hasRun.exchange(true, ordering: .relaxed) {
             throw ClientError.invalid("a node runs only once")
@@ -134,6 +155,32 @@ public final class LocalNode: Sendable {
             ? "it has stopped before"
             : refusal ?? "`muster why \(node.name) --cluster \(id)` tells what it waits for"
         throw ClientError.unavailable("\(node.name) has not left its cluster: \(reason)")
+    }
+}
+
+// What `muster run` needs beside the public calls.
+extension LocalNode {
+    /// Returns when the node is a member with its complete data, or the task is cancelled.
+    ///
+    /// - Parameter patience: how long it waits for the log. After that, the node's own notes count.
+    package func waitForCompleteData(askingLogFor patience: Duration) async {
+        _ = await session?.state.first(until: .now + patience) { $0.hasCompleteData != nil }
+        _ = await session?.state.first { $0.hasCompleteData ?? $0.hadCompleteData }
+    }
+
+    /// Returns when the node has said `nodeUp` or has ended, or at the deadline.
+    package func waitForStart(until deadline: ContinuousClock.Instant) async {
+        _ = await session?.state.first(until: deadline) { $0.hasStarted || $0.hasEnded }
+    }
+
+    /// Sets what the node says when `run` ends. It does not wait for the answer to a leave.
+    package func prepareStop(because reason: String, leaves: Bool) {
+        session?.farewell.update { $0 = NodeSession.Farewell(reason: reason, leaves: leaves) }
+    }
+
+    /// Whether Muster keeps a file of this name in a data directory.
+    package static func isOwnFile(_ name: String) -> Bool {
+        DataFolder.File.allCases.contains { name == $0.rawValue || name == $0.rawValue + ".new" }
     }
 }
 

@@ -8,10 +8,10 @@ extension RaftStore {
     /// Runs the node with an agent. A store does not implement this.
     public var driver: NodeDriver {
         let store: any RaftStore = self
-        return NodeDriver { session in
-            let folder = try await session.node.openFolder(for: session.feed.id)
+        return NodeDriver { session, feed in
+            let folder = try await session.node.openFolder(for: feed.id)
             defer { folder.release() }
-            try await RaftSession(session: session, store: store, folder: folder).run()
+            try await RaftSession(session: session, feed: feed, store: store, folder: folder).run()
         }
     }
 }
@@ -19,6 +19,7 @@ extension RaftStore {
 /// The work of a `LocalNode` in a Raft cluster: it runs the agent, and follows the members.
 private struct RaftSession: Sendable {
     let session: NodeSession
+    let feed: MemberFeed
     let store: any RaftStore
     let folder: NodeFolder
     let own = OwnRecord()
@@ -26,7 +27,7 @@ private struct RaftSession: Sendable {
 
     /// Ends when the task is cancelled or the node has left. The agent has announced its stop by then.
     func run() async throws {
-        let (feed, node) = (session.feed, session.node)
+        let node = session.node
         let agent = Agent(
             log: feed.log, settings: node.settings(for: feed.id), folder: folder,
             executor: RaftExecutor(store: store, own: own), logger: feed.logger,
@@ -52,7 +53,6 @@ private struct RaftSession: Sendable {
     }
 
     private func followMembers() async throws {
-        let feed = session.feed
         var iterator = Memberships { try await ViewFollower<AnyNodeRecord>(feed) }
             .makeAsyncIterator()
         while let follower = try await iterator.nextReading() as? ViewFollower<AnyNodeRecord> {

@@ -21,12 +21,12 @@ package struct ShortHeartbeat: Hashable, Sendable {
     package var node: NodeID
     package var store: StoreID?
     package var start: Incarnation?
+    package var process: ProcessName?
     package var copies: [Copy] = []
 
-    package init(node: NodeID, store: StoreID?, start: Incarnation?) {
+    package init(node: NodeID, of mark: ProcessMark) {
         self.node = node
-        self.store = store
-        self.start = start
+        (store, start, process) = (mark.store, mark.start, mark.process)
     }
 
     /// Visits the fields after the cluster.
@@ -34,6 +34,7 @@ package struct ShortHeartbeat: Hashable, Sendable {
         try field(&node)
         try field("store", &store, "Its disk.")
         try field("start", &start, "Its incarnation.")
+        try field("process", &process, "The name of its process.")
         try field("copies", &copies, default: [], "The copy to the node in progress.")
     }
 }

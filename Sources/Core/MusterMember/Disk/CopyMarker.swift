@@ -9,6 +9,8 @@ struct CopyMarker: Sendable {
         case empty
         /// The service's answer is right.
         case settled
+
+        func isBlank(hasData: Bool) -> Bool { self == .incomplete || self == .settled && !hasData }
     }
 
     let folder: DataFolder

@@ -8,36 +8,31 @@ internal import Synchronization
 /// Each call waits for the disk on a thread of its own, even if its task is cancelled. Errors are
 /// `ClientError.folder`.
 final class DataFolder: Sendable {
-    enum File: String {
+    enum File: String, CaseIterable {
         case node = "muster-node"
         case data = "muster-data"
         case copy = "muster-copy"
+        case list = "muster-list"
         case lock = "muster-lock"
     }
 
-    private let path: String
-    private let node: NodeID
-    private let cluster: ClusterID
+    let path: String
     /// Nil after the release.
     private let lock = Mutex<LocalFile?>(nil)
 
     private static let fileBytesMax = 64 * 1024
 
-    private init(_ path: String, _ node: NodeID, _ cluster: ClusterID) {
-        (self.path, self.node, self.cluster) = (path, node, cluster)
-    }
+    private init(_ path: String) { self.path = path }
 
     deinit { release() }
 
     /// Locks the directory, and creates it if necessary.
     ///
-    /// - Throws: an error if it is in use, belongs to another node, or has a damaged identity.
-    static func open(_ path: String, of node: NodeID, in cluster: ClusterID) async throws
-        -> DataFolder
-    {
+    /// - Throws: an error if it is in use, or has a damaged identity.
+    static func open(_ path: String) async throws -> DataFolder {
         let folder = try await onDisk {
             try LocalFile.makeFolder(path)
-            let folder = DataFolder(try LocalFile.resolve(path), node, cluster)
+            let folder = DataFolder(try LocalFile.resolve(path))
             try folder.takeLock()
             return folder
         }
@@ -61,11 +56,6 @@ final class DataFolder: Sendable {
             throw ClientError.folder(
                 "\(name(.node)) is damaged: restore it with the data beside it, or give the node an empty directory"
             )
-        }
-        guard mark.cluster == cluster, mark.node == node else {
-            throw ClientError.folder(
-                "\(path) belongs to the node \(mark.node) of the cluster \(mark.cluster), not to \(node) of "
-                    + "\(cluster); correct the wrong name, or give the node another directory")
         }
         return mark
     }

@@ -42,3 +42,19 @@ struct DataSighting: Equatable, WireObject {
         try field("successor", &successor, "The disk that has begun when the data vanished.")
     }
 }
+
+/// What the list has last said about a disk: the content of the file `muster-list`.
+struct ListNote: Equatable, WireObject {
+    var store: StoreID
+    /// The identity of the list; nil if it has none.
+    var founded: Timestamp?
+    var isSynced: Bool
+
+    static var zero: Self { Self(store: .zero, founded: nil, isSynced: false) }
+
+    mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field(&store)
+        try field("founded", &founded, "When the list was founded whose data is here.")
+        try field("synced", &isSynced, "Whether the node was a member with the data.")
+    }
+}

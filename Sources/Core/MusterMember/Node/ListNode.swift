@@ -15,22 +15,14 @@ struct ListNode: Sendable {
     init(session: NodeSession, service: any ClusterService) {
         self.session = session
         self.service = service
-        publisher = NodePublisher(session.feed)
+        publisher = NodePublisher(in: session.cluster, logger: session.logger)
     }
-
-    private var feed: MemberFeed { session.feed }
 
     /// Ends when the task is cancelled or the node has left.
     func run() async throws {
         // The node still needs the log in order to leave or stop, so a cancellation does not reach these tasks.
-        let connection = Task {
-            do {
-                try await ClientError.translatingLog { try await useLog() }
-            } catch {
-                mailbox.send(.failed(error))
-            }
-        }
-        defer { connection.cancel() }
+        let helpers = [Task { await connect() }, Task { await followReadiness() }]
+        defer { for task in helpers { task.cancel() } }
         let work = Task {
             var loop = try await ListNodeLoop(session, service, publisher, mailbox)
             try await loop.run()
@@ -42,16 +34,37 @@ struct ListNode: Sendable {
         }
     }
 
-    private func useLog() async throws {
-        let partition = try await partition()
+    private func connect() async {
+        do {
+            try await session.link.use(for: session.cluster, logger: session.logger) { feed in
+                defer { mailbox.send(.disconnected) }
+                try await useLog(feed)
+            }
+        } catch {
+            mailbox.send(.failed(error))
+        }
+    }
+
+    private func followReadiness() async {
+        var told: String?
+        while let reason = await session.unreadyReason.first(where: { $0 != told }) {
+            told = reason
+            mailbox.send(.readinessChanged)
+        }
+    }
+
+    private func useLog(_ feed: MemberFeed) async throws {
+        let partition = try await partition(feed)
         try await withThrowingTaskGroup(of: Void.self) { tasks in
-            tasks.addTask { try await publisher.sendEvents(to: partition) }
+            tasks.addTask { try await publisher.sendEvents(to: feed.log, partition) }
             tasks.addTask {
                 try await publisher.sendHeartbeats(
-                    to: partition, every: session.node.heartbeatInterval)
+                    to: feed.log, partition, every: session.node.heartbeatIntervalInList)
             }
-            tasks.addTask { try await followCommands(in: TopicPartition(.commands, partition)) }
-            tasks.addTask { try await followMembers() }
+            tasks.addTask {
+                try await followCommands(feed, in: TopicPartition(.commands, partition))
+            }
+            tasks.addTask { try await followMembers(feed) }
             tasks.addTask {
                 await session.leaveWhenWanted { mailbox.send(.leave(reason: $0)) }
                 if session.departure.value == .done { mailbox.send(.left) }
@@ -61,7 +74,7 @@ struct ListNode: Sendable {
     }
 
     /// Waits until a manager has begun the journal, which fixes the partition.
-    private func partition() async throws -> Int32 {
+    private func partition(_ feed: MemberFeed) async throws -> Int32 {
         var hasWarned = false
         while true {
             let found = try await LogError.waitingOut { try await feed.log.partition(of: feed.id) }
@@ -74,7 +87,7 @@ struct ListNode: Sendable {
         }
     }
 
-    private func followMembers() async throws {
+    private func followMembers(_ feed: MemberFeed) async throws {
         var iterator = Memberships { try await ViewFollower<ListMemberRecord>(feed) }
             .makeAsyncIterator()
         var shown: (own: ListMemberRecord?, all: Membership)?
@@ -86,7 +99,7 @@ struct ListNode: Sendable {
     }
 
     /// Skips older commands: a `nodeUp` orders an open copy anew.
-    private func followCommands(in place: TopicPartition) async throws {
+    private func followCommands(_ feed: MemberFeed, in place: TopicPartition) async throws {
         let reader = try await LogError.waitingOut { try await feed.readers.take() }
         let events = CloudEventReader()
         while true {
@@ -113,7 +126,7 @@ struct ListNode: Sendable {
 
     private func take(_ record: LogRecord, _ events: CloudEventReader) {
         // Other clusters share the partition.
-        guard record.key?.elementsEqual(feed.id.text.utf8) == true else { return }
+        guard record.key?.elementsEqual(session.cluster.text.utf8) == true else { return }
         do {
             let copy = try ListCommandRecord.readCopy(
                 headers: record.headers, value: record.value, reader: events)
@@ -122,7 +135,7 @@ struct ListNode: Sendable {
             else { return }
             mailbox.send(.ordered(command.id, order))
         } catch {
-            feed.logger.warning("a command cannot be read by this version: \(error)")
+            session.logger.warning("a command cannot be read by this version: \(error)")
         }
     }
 }

@@ -8,8 +8,10 @@ public protocol DrivenService: ClusterService {
 
 /// Runs a node until its task is cancelled or the node has left. Only Muster's libraries make one.
 public struct NodeDriver: Sendable {
-    let run: @Sendable (NodeSession) async throws -> Void
+    let run: @Sendable (NodeSession, MemberFeed) async throws -> Void
 
     /// - Parameter run: has to lock the data directory itself.
-    package init(_ run: @escaping @Sendable (NodeSession) async throws -> Void) { self.run = run }
+    package init(_ run: @escaping @Sendable (NodeSession, MemberFeed) async throws -> Void) {
+        self.run = run
+    }
 }

@@ -25,33 +25,51 @@ package struct NodeSession: Sendable {
         var own: OwnStanding?
         /// Nil until the first start was answered.
         var membership: Membership?
+        /// Whether the node has said `nodeUp`.
+        var hasStarted = false
+        /// Whether the list knows it as a member with the data that it has; nil until the log was read.
+        var hasCompleteData: Bool?
+        /// Whether that was so when the node last heard from its list.
+        var hadCompleteData = false
         var hasEnded = false
+    }
+
+    /// What a node of a list says at its end.
+    struct Farewell {
+        var reason = "its service stops"
+        var leaves = false
     }
 
     enum Departure {
         case staying, wanted, done
     }
 
-    package let feed: MemberFeed
+    let cluster: ClusterID
+    let link: LogLink
+    let logger: Logger
     package let node: Node
     let name: NodeID
+    let labels: Labels
     /// Nil if the node keeps no data.
     let folder: DataFolder?
     let state = Watched(State())
     let departure = Watched(Departure.staying)
+    let farewell = Watched(Farewell())
+    /// Why the service wants no traffic; nil if it does.
+    let unreadyReason = Watched<String?>(nil)
 
-    init(_ node: Node, in feed: MemberFeed) async throws {
-        self.feed = feed
-        self.node = node
+    init(_ node: Node, in cluster: ClusterID, link: LogLink, logger: Logger) async throws {
+        (self.node, self.cluster, self.link, self.logger) = (node, cluster, link, logger)
         name = try node.checkedName()
-        folder = node.keepsData ? try await DataFolder.open(node.data, of: name, in: feed.id) : nil
+        labels = try node.checkedLabels()
+        folder = node.keepsData ? try await DataFolder.open(node.data) : nil
     }
 
     /// Ends when the task is cancelled or the node has left. The node has announced its stop by then.
     func run(_ service: any ClusterService) async throws {
-        if let driven = service as? any DrivenService {
+        if let driven = service as? any DrivenService, let feed = link.feed {
             folder?.release()
-            try await driven.driver.run(self)
+            try await driven.driver.run(self, feed)
             // The service has yet to stop. If another process has been quicker, that cannot be undone.
             _ = try? await folder?.lockAgainIfDisplaced()
             return
@@ -64,7 +82,7 @@ package struct NodeSession: Sendable {
     }
 
     func close() async {
-        await feed.close()
+        await link.feed?.close()
         folder?.release()
         state.update { $0 = State(hasEnded: true) }
     }
