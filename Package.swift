@@ -135,6 +135,7 @@ let interfaces = [
         ["MusterBacktest", "MusterBackup", "MusterEtcd", "MusterKraft", "MusterRabbit"],
         ["MusterReading", "MusterHTTP", "MusterAPI", "MusterGateway", "MusterRemote"],
         ["MusterFleet", "MusterDemoCommand", "MusterSimulateCommand", "CGlossary"],
+        ["MusterMember"],
         usesJemalloc: true),
     .target(name: "CGlossary", path: "Sources/Interfaces/CGlossary"),
 ]

@@ -173,6 +173,7 @@ struct OpenAPIDocument {
                 "maximum": .number(min(range.upperBound, 1 << 53)),
             ]
         case .duration: ["type": "string", "pattern": "^[0-9]{1,6}(ms|s|m|h)$"]
+        case .verbatim: ["type": "string"]
         case .text, .numbers, .time, .file, .directory, .pair, .listed:
             ["type": "string", "minLength": .number(1)]
         }

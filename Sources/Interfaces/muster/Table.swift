@@ -32,7 +32,8 @@ package enum Table {
                 "Run",
                 [
                     DevCommand.command, CompanionProgram.demoCommand, ManagerCommand.command,
-                    AgentCheck.command, SetupCommands.command, ServeCommand.command,
+                    RunCommand.command, AgentCheck.command, SetupCommands.command,
+                    ServeCommand.command,
                     TokenCommands.command,
                     CompanionProgram.simulateCommand,
                 ]),

@@ -2,7 +2,7 @@
 import re
 
 import pytest
-from fixtures.built import BUILD
+from fixtures.built import BUILD, MUSTER
 from fixtures.programs import succeed, succeed_in_python
 
 FIGURE = re.compile(r"\| at (least|most) ")
@@ -16,3 +16,9 @@ def test_the_benchmarks_print_figures():
 @pytest.mark.step("benchmarks-kafka", "kafka")
 def test_the_benchmarks_on_kafka_print_figures(kafka):
     assert FIGURE.search(succeed_in_python("kafka_log.benchmark_broker", BUILD / "muster-benchmarks", "--divide", 2000, "--long"))
+
+
+@pytest.mark.step("benchmarks", "simulation")
+def test_the_benchmark_of_the_wrapper_prints_figures():
+    output = succeed_in_python("benchmarks.wrapper_figures", MUSTER, "--seconds", 1, "--rounds", 1)
+    assert len(re.findall(r"(?m)^\| .* \d+(?:\.\d+)? (?:MB|ms) ", output)) == 4

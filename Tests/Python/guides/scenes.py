@@ -200,6 +200,7 @@ SCENES = {
     "sqlite-https": two_machines,
     "operations": after("existing-etcd", 3),
     "rabbitmq": running_rabbitmq,
+    "run": one_machine,
     "backup": one_machine,
     "upgrading": after("existing-etcd", 3),
     "copies": nats_without_a_disk,

@@ -9,14 +9,19 @@ package enum RealPath {
     package static func of(
         program: String, package: String, _ environment: [String: String]
     ) throws(CommandError) -> String {
-        let folders = (environment["PATH"] ?? "/usr/bin:/bin").split(separator: ":")
-        let paths = folders.map { "\($0)/\(program)" }
-        guard let path = paths.first(where: { access($0, X_OK) == 0 }) else {
+        guard let path = search(program, environment) else {
             throw CommandError(
                 .failed, "there is no program \(program)",
                 advice: "install it, on Debian with: apt-get install \(package)")
         }
         return try of(path)
+    }
+
+    /// Where a shell would find a program, with its links; nil if there is none that may be run.
+    package static func search(_ program: String, _ environment: [String: String]) -> String? {
+        let folders = (environment["PATH"] ?? "/usr/bin:/bin").split(separator: ":")
+        let paths = program.contains("/") ? [program] : folders.map { "\($0)/\(program)" }
+        return paths.first { access($0, X_OK) == 0 }
     }
 
     /// The path without symbolic links.

@@ -4,6 +4,8 @@ package import MusterRuntime
 /// it.
 package enum ValueKind: Hashable, Sendable {
     case text
+    /// A word of another program's command line. It may be empty.
+    case verbatim
     case word([String])
     case number(ClosedRange<Int64>)
     /// Whole numbers within the range, separated by commas.
@@ -33,6 +35,7 @@ package enum ValueKind: Hashable, Sendable {
         switch self {
         case .text, .file, .directory, .listed:
             return value.isEmpty ? "must not be empty" : nil
+        case .verbatim: return nil
         case .word(let words):
             if words.contains(value) { return nil }
             let list = EscapedText.joined(words.map { "\($0)" }, by: ", ")

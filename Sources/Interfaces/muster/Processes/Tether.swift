@@ -3,10 +3,10 @@ import MusterCommandLine
 import MusterModel
 import MusterRuntime
 
-/// Cleans up if this process dies during the upgrade of a node, also by `kill -9`.
+/// Cleans up if this process dies, also by `kill -9`.
 ///
-/// A shell waits on a socket from this process. If the socket closes before `release`, the shell ends the
-/// program of the upgrade. Then it starts the same command line once more, with `variable` set. That
+/// A shell waits on a socket from this process. If the socket closes before `release`, the shell ends a
+/// process group. For an upgrade, it then starts the same command line once more, with `variable` set. That
 /// process only records that this run has ended, so that another run may continue.
 struct Tether {
     /// Its value is the node and the permit of the run that has ended, with a slash between them.
@@ -16,32 +16,40 @@ struct Tether {
     private let socket: Int32
 
     private static let script = """
-        group=
+        signal=$1 group=
+        shift
         while read -r word value; do
             case $word in group) group=$value ;; permit) export \(variable)="$value" ;; *) exit ;; esac
         done
-        if [ -n "$group" ] && kill -s TERM -- "-$group"; then
+        if [ -n "$group" ] && kill -s "$signal" -- "-$group"; then
             for _ in 1 2 3 4 5; do kill -s 0 -- "-$group" && sleep 1; done
             kill -s KILL -- "-$group"
         fi
         [ -z "$\(variable)" ] || exec "$@"
         """
 
-    /// Nil if the shell cannot be started. A person then has to release the permit of a run that dies.
+    /// For an upgrade. Nil if the shell cannot be started: a person then has to release the permit of a run that dies.
     init?(_ call: Invocation) {
+        // The upgrade also works without the shell.
+        guard let program = try? RealPath.of("/proc/self/exe") else { return nil }
+        self.init(
+            signal: "TERM", then: [program] + CommandLine.arguments.dropFirst(),
+            environment: call.context.environment)
+    }
+
+    /// One that kills its group at once; nil if the shell cannot be started.
+    static func killing() -> Tether? { Tether(signal: "KILL", then: [], environment: [:]) }
+
+    private init?(signal: String, then again: [String], environment: [String: String]) {
         var ends: [Int32] = [0, 0]
         let kind = Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)
-        // The upgrade also works without the shell.
-        guard let program = try? RealPath.of("/proc/self/exe"),
-            socketpair(AF_UNIX, kind, 0, &ends) == 0
-        else { return nil }
+        guard socketpair(AF_UNIX, kind, 0, &ends) == 0 else { return nil }
         let nothing = open("/dev/null", O_WRONLY | O_CLOEXEC)
         defer { for file in [ends[0], nothing] { close(file) } }
-        let words =
-            ["/bin/sh", "-c", Self.script, "sh", program] + CommandLine.arguments.dropFirst()
-        // As above.
+        let words = ["/bin/sh", "-c", Self.script, "sh", signal] + again
+        // The caller works without the shell.
         let started = try? ChildProcess.start(
-            words, environment: call.context.environment.map { "\($0)=\($1)" },
+            words, environment: environment.map { "\($0)=\($1)" },
             streams: (ends[0], nothing, nothing), in: .session)
         guard let started else {
             close(ends[1])

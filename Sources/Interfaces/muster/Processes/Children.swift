@@ -1,0 +1,114 @@
+import Glibc
+import MusterRuntime
+import Synchronization
+
+/// How a process has ended.
+struct ProcessEnd: Equatable, CustomStringConvertible {
+    /// As `waitpid` tells it.
+    let status: Int32
+
+    private var signal: Int32 { status & 0x7F }
+
+    /// The number that a shell would report.
+    var code: Int32 { signal == 0 ? status >> 8 & 0xFF : 128 + signal }
+
+    /// A part of a sentence.
+    var description: String {
+        signal == 0 ? "has ended with exit code \(code)" : "has ended by signal \(signal)"
+    }
+}
+
+/// The children of this process. Each has a session of its own, so no signal of the terminal reaches it.
+///
+/// It waits for all processes, because the first process of a container also inherits orphans.
+final class Children: Sendable {
+    /// A child, which may have ended.
+    struct Child: Sendable {
+        let id: pid_t
+        /// Nil while it runs.
+        let end = Watched<ProcessEnd?>(nil)
+
+        func send(_ signal: Int32, toGroup: Bool) {
+            if end.value == nil { kill(toGroup ? -id : id, signal) }
+        }
+
+        /// Nil at the deadline, or if the task is cancelled.
+        func waitForEnd(until deadline: ContinuousClock.Instant? = nil) async -> ProcessEnd? {
+            await end.first(until: deadline) { $0 != nil } ?? nil
+        }
+
+        /// Kills its group, and waits even if the task is cancelled.
+        func killAndWait() async {
+            send(SIGKILL, toGroup: true)
+            _ = await Task { await waitForEnd() }.value
+        }
+    }
+
+    private struct Entry {
+        let child: Child
+        let tether: Tether?
+        /// What the rest of its group gets after its end.
+        let lastSignal: Int32
+    }
+
+    private let environment: [String: String]
+    private let running = Mutex<[pid_t: Entry]>([:])
+    private let nothing = open("/dev/null", O_RDWR | O_CLOEXEC)
+
+    init(environment: [String: String]) { self.environment = environment }
+
+    /// Starts a program with the input and output of this process. It dies with this process.
+    func startProgram(_ words: [String]) throws(ChildProcess.Problem) -> Child {
+        try start(
+            words, environment, (STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO), tether: .killing(),
+            lastSignal: SIGTERM)
+    }
+
+    /// Starts a shell command whose output goes to standard error. It dies with this process.
+    func startWork(_ command: String, with variables: [String: String])
+        throws(ChildProcess.Problem) -> Child
+    {
+        try start(
+            ["/bin/sh", "-c", command], environment.merging(variables) { $1 },
+            (nothing, STDERR_FILENO, STDERR_FILENO), tether: .killing(), lastSignal: SIGKILL)
+    }
+
+    /// Starts a short shell command of which only the exit code counts.
+    func startQuestion(_ command: String) throws(ChildProcess.Problem) -> Child {
+        try start(
+            ["/bin/sh", "-c", command], environment, (nothing, nothing, nothing), tether: nil,
+            lastSignal: SIGKILL)
+    }
+
+    /// Call it after each SIGCHLD.
+    func noteEnds() {
+        var status: Int32 = 0
+        while case let id = waitpid(-1, &status, WNOHANG), id > 0 {
+            guard let entry = running.withLock({ $0.removeValue(forKey: id) }) else { continue }
+            kill(-id, entry.lastSignal)
+            entry.child.end.update { $0 = ProcessEnd(status: status) }
+            entry.tether?.release()
+        }
+    }
+
+    private func start(
+        _ words: [String], _ environment: [String: String], _ streams: (Int32, Int32, Int32),
+        tether: Tether?, lastSignal: Int32
+    ) throws(ChildProcess.Problem) -> Child {
+        // With the lock, `noteEnds` cannot look for a child before it is known.
+        try running.withLock { running throws(ChildProcess.Problem) in
+            do throws(ChildProcess.Problem) {
+                let id = try ChildProcess.start(
+                    words, environment: environment.map { "\($0)=\($1)" }, streams: streams,
+                    in: .session)
+                tether?.note(group: id)
+                let child = Child(id: id)
+                running[id] = Entry(child: child, tether: tether, lastSignal: lastSignal)
+                return child
+            } catch {
+                tether?.release()
+                throw error
+            }
+        }
+    }
+}

@@ -1,0 +1,1 @@
+"""`muster run` around real programs."""
