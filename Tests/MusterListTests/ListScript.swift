@@ -14,6 +14,8 @@ import MusterModel
 /// | `cluster shop` | later lines are about this cluster instead of `orders` |
 /// | `wait 5m` | time passes. Each other line takes a twentieth of a second |
 /// | `beating n1 n2` | from now on, these nodes send a heartbeat every three seconds of a `wait` |
+/// | `alsoBeating n1 store=a` | so does this one, with these fields. `silent n1 store=a` ends that |
+/// | `detailed` | from now on, the results also have readiness, rivals, labels and `overwrite` |
 /// | `start m2`, `stop m1`, `crash m1`, `crash m1 after=2` | `m1` runs at first; `after` counts appends |
 /// | `owners m1 m2` | tells these managers to work on all partitions, and tells the others nothing |
 /// | `split m1 m2` | gives each of them one of the two partitions |
@@ -23,7 +25,7 @@ import MusterModel
 /// | `backup`, `restore` | the second continues on a new log, with a new `m1` |
 ///
 /// `NAME=VALUE` is a field of the data, with these exceptions: `id` is the id of the CloudEvent,
-/// `partition=other` avoids the cluster's partition, `store=a` repeats its digit, and `command=2`
+/// `partition=other` avoids the cluster's partition, `store=a` repeats its digit, `labels=tier:gold` is one label, and `command=2`
 /// names the node's second `syncGroup`.
 final class ListScript {
     struct Mistake: Error, CustomStringConvertible {
@@ -33,7 +35,7 @@ final class ListScript {
     private let stage = ListStage(ListStage.Options())
     private var report = StepReport()
     private var cluster = "orders"
-    private var beating: [(cluster: String, node: String)] = []
+    private var beating: [(cluster: String, node: String, line: ScriptLine)] = []
     private var fates: [String: [AppendFate]] = [:]
     private var backup: ScriptBackup?
     private var isRestored = false
@@ -70,7 +72,8 @@ final class ListScript {
 
     private func perform(_ line: ScriptLine) async throws {
         switch line.verb {
-        case "nodeUp", "nodeDown", "nodeLeaving", "synced", "syncFailed", "heartbeat", "raftNodeUp":
+        case "nodeUp", "nodeDown", "nodeLeaving", "synced", "syncFailed", "heartbeat", "raftNodeUp",
+            "nodeReady", "nodeUnready":
             for node in line.words { try publish(line, node) }
         case "members": try await join(line)
         case "configure": try request("configure", line, ["policy": .object(line.fields)])
@@ -78,7 +81,12 @@ final class ListScript {
         case "cluster": cluster = try line.word(0)
         case "wait": try wait(line.duration(0))
         case "beating":
-            beating = beating.filter { $0.cluster != cluster } + line.words.map { (cluster, $0) }
+            beating =
+                beating.filter { $0.cluster != cluster } + line.words.map { (cluster, $0, line) }
+        case "alsoBeating": beating += line.words.map { (cluster, $0, line) }
+        case "silent":
+            beating.removeAll { line.words.contains($0.node) && $0.line.options == line.options }
+        case "detailed": report.isDetailed = true
         case "start": try await stage.startManager(line.manager(0))
         case "stop": stage.stopManager(try line.manager(0))
         case "crash": stage.crashManager(try line.manager(0), afterAppends: line.number("after"))
@@ -114,8 +122,9 @@ final class ListScript {
             let step = beating.isEmpty ? left : min(left, .seconds(3))
             try stage.wait(step)
             left -= step
-            for (cluster, node) in beating where !stage.isLogAway {
-                try stage.append(ListInput(event: "heartbeat", of: node, in: cluster, id: nextID()))
+            for (cluster, node, line) in beating where !stage.isLogAway {
+                try stage.append(
+                    ListInput(event: "heartbeat", of: node, in: cluster, id: nextID(), line.fields))
             }
         }
     }

@@ -26,6 +26,9 @@ struct ScriptLine {
             case "id", "partition": break
             case "listed", "overrides":
                 fields[name] = .list(text.split(separator: ",").map { .text(String($0)) })
+            case "labels":
+                let pair = text.split(separator: ":").map(String.init)
+                fields[name] = .object([pair[0]: .text(pair[1])])
             case "store": fields[name] = .text(String(repeating: text, count: 32))
             default: fields[name] = Self.value(text)
             }

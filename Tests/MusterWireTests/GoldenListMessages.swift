@@ -77,17 +77,20 @@ enum GoldenListMessages {
         let ofRequest: [ListEvent.OfRequest] = [
             .accepted, .rejected(refusal), .completed, .failed(refusal),
         ]
-        let ofStanding: [StandingChange] = [
-            .restated(node.profile), .watched(.marked), .saidReady,
-            .saidUnready(reason: "warming up"),
-            .rivalAppeared(rival), .rivalRefused, .rivalGone, .displaced(displacement), .reinstated,
-            .dataUnconfirmed, .dataConfirmed, .mayHaveNewestData, .drained(claim),
-            .drainEnded(request), .replacementRequested(replacement), .replacementEnded,
-        ]
-        return (ofNode + ofStanding.map(ListEvent.OfNode.standing)).map { .node(Sample.n1, $0) }
+        return (ofNode + standingChanges.map(ListEvent.OfNode.standing)).map {
+            .node(Sample.n1, $0)
+        }
             + ofList.map(ListEvent.list)
             + ofRequest.map { .request(request, $0) }
     }()
+
+    static let standingChanges: [StandingChange] = [
+        .restated(node.profile), .watched(.marked), .saidReady,
+        .saidUnready(reason: "warming up"),
+        .rivalAppeared(rival), .rivalRefused, .rivalGone, .displaced(displacement), .reinstated,
+        .dataUnconfirmed, .dataConfirmed, .mayHaveNewestData, .drained(claim),
+        .drainEnded(replacement.request), .replacementRequested(replacement), .replacementEnded,
+    ]
 
     private static let record: OutgoingRecord = {
         var envelope = JournalEnvelope(

@@ -61,8 +61,17 @@ struct ListRecordTests {
         #expect(
             described.commands(at: head.sequence, hash: head.hash).map(\.id)
                 == decision.commands(at: head).map(\.id))
-        // Views do not show whether a node keeps data.
-        #expect(AnyDecision(described).ofList.events.dropFirst() == decision.events.dropFirst())
+        // Format 1 has no standing, no `overwrite`, and only a part of the profile in the first event.
+        let inFormat1 = decision.events.dropFirst().compactMap { event -> ListEvent? in
+            switch event {
+            case .node(_, .standing): return nil
+            case .node(let node, .copyOrdered(var order)):
+                order.overwrites = true
+                return .node(node, .copyOrdered(order))
+            default: return event
+            }
+        }
+        #expect(Array(AnyDecision(described).ofList.events.dropFirst()) == inFormat1)
     }
 
     @Test(arguments: ListRefusal.Code.allCases)

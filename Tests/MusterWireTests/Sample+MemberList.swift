@@ -1,3 +1,4 @@
+import MusterList
 import MusterModel
 import MusterWire
 
@@ -44,6 +45,7 @@ extension Sample {
         ]
         return [.cluster(.policyConfigured(listPatch.applied(to: Policy())))]
             + events.map(Event.list)
+            + GoldenListMessages.standingChanges.map { .list(.standing(n3, $0)) }
     }()
 
     static let listState: ClusterState = {

@@ -29,9 +29,11 @@ def publish(kind: str, **more: object) -> None:
     producer.flush()
 
 
-def copy(command: str, address: str) -> None:
+def copy(command: str, source_address: str, may_overwrite: bool) -> None:
+    if data.exists() and not may_overwrite:
+        return publish("nodeUp", address=address, blank=False)
     try:
-        with urllib.request.urlopen(f"http://{address}/data", timeout=30) as source:
+        with urllib.request.urlopen(f"http://{source_address}/data", timeout=30) as source:
             data.with_suffix(".new").write_bytes(source.read())
         data.with_suffix(".new").replace(data)
         publish("synced", command=command)
@@ -46,7 +48,7 @@ for topic, end in (f"{prefix}.members", 0), (f"{prefix}.commands", 1):
         consumer.incremental_assign([TopicPartition(topic, number, offsets[end])])
 address = f"{host}:{server.server_port}"
 publish("nodeUp", address=address, blank=not data.exists())
-atexit.register(publish, "nodeDown")
+atexit.register(publish, "nodeDown", address=address)
 signal.signal(signal.SIGTERM, lambda *_: sys.exit())
 
 views: dict[str, dict[str, str]] = {}
@@ -59,7 +61,7 @@ while not is_leaving or "memberSince" in views.get(node, {}):
             continue
         if value.get("action") == "syncGroup" and value["node"] == node and value["command"] not in commands:
             commands.add(value["command"])
-            copy(value["command"], value["address"])
+            copy(value["command"], value["address"], value["overwrite"])
         elif "seq" in value and int(value["seq"]) >= int(views.get(value["node"], value)["seq"]):
             views[value["node"]] = value
             if value["node"] == node and value["synced"] and value.get("address") == address:

@@ -10,14 +10,17 @@ extension LifecycleEvent {
             "process", &process,
             "A name of its process that no other one has. An event about another process has no effect."
         )
-        try field(
-            "address", &address.asAddress,
-            "Its address. An event about another address has no effect, unless it is a nodeUp.")
+        if kind != .nodeUp {
+            try field(
+                "address", &address.asAddress,
+                "Its address. An event about another address has no effect.")
+        }
         switch kind {
         case .nodeUp:
             field.kind("muster.nodeUp.v1", "A process of a node has started.")
             try field("role", &role, "The role of the node.")
             try field("blank", &blank, "Whether the disk has no data.")
+            try field("address", &address.asAddress, "The address for other nodes.")
             try field("zone", &zone, "The failure domain.")
             try visitStartInList(&field)
         case .nodeDown:

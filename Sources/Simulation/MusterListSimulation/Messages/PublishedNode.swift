@@ -29,7 +29,8 @@ package struct PublishedNode: Sendable {
         isSynced = try data.member("synced")?.bool() ?? false
         membership = try data.required("membership").string()
         liveness = try data.required("liveness").string()
-        let isReady = try data.required("ready").bool()
+        // The records of a Raft cluster do not say it.
+        let isReady = try data.member("ready")?.bool() ?? true
         notReady = isReady ? nil : try data.required("notReady").string()
         holder = try NamedProcess(&data)
         if var other = try data.member("rival")?.object() {
