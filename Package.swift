@@ -120,6 +120,9 @@ let interfaces = [
     module("Interfaces/MusterReading", results, services),
     module(
         "Interfaces/MusterRequests", results, ["MusterLogChoice", "MusterRemote", "MusterReading"]),
+    module(
+        "Interfaces/MusterFollow", base,
+        ["MusterMember", "MusterDisk", "MusterAgent", "MusterCommandLine"]),
     module("Interfaces/MusterHTTP", ["MusterRuntime", "CLibmicrohttpd"]),
     module(
         "Interfaces/MusterGateway", rules, ["MusterRemote", "MusterAgent", "MusterHTTP", "CZlib"]),
@@ -128,14 +131,15 @@ let interfaces = [
         exclude: ["Page", "CConsoleFiles"]),
     .target(name: "CConsoleFiles", path: "Sources/Interfaces/MusterConsole/CConsoleFiles"),
     module(
-        "Interfaces/MusterAPI", results, services, ["MusterRequests"],
+        "Interfaces/MusterAPI", results, services,
+        ["MusterRequests", "MusterMember", "MusterFollow"],
         ["MusterReading", "MusterHTTP", "MusterConsole", "MusterGateway", "MusterRemote"]),
     program(
         "muster", in: "Sources/Interfaces/muster", results, services, ["MusterRequests"],
         ["MusterBacktest", "MusterBackup", "MusterEtcd", "MusterKraft", "MusterRabbit"],
         ["MusterReading", "MusterHTTP", "MusterAPI", "MusterGateway", "MusterRemote"],
         ["MusterFleet", "MusterDemoCommand", "MusterSimulateCommand", "CGlossary"],
-        ["MusterMember"],
+        ["MusterMember", "MusterFollow"],
         usesJemalloc: true),
     .target(name: "CGlossary", path: "Sources/Interfaces/CGlossary"),
 ]
@@ -236,6 +240,7 @@ let suites = [
         "MusterClientTests", services,
         ["MusterSQLite", "MusterList", "MusterListMessages", "MusterMember", "MusterClient"]),
     tests("MusterCommandLineTests", ["MusterCommandLine", "MusterTableChecks"]),
+    tests("MusterFollowTests", ["MusterMember", "MusterFollow", "MusterCommandLine"]),
     tests("MusterHTTPTests", ["MusterHTTP"]),
     tests("MusterSimulationTests", services, ["MusterFleet", "MusterSimulation"]),
     tests("MusterRuntimeTests"),

@@ -44,18 +44,24 @@ public struct MemberFeed: Sendable {
     }
 
     /// A feed on an open log, which `close` closes.
-    package init(_ id: ClusterID, log: any EventLog, logger: Logger) {
+    ///
+    /// - Parameter readers: those of another feed on that log; nil: new ones.
+    package init(_ id: ClusterID, log: any EventLog, logger: Logger, readers: ReaderPool? = nil) {
         self.id = id
         self.log = log
         self.logger = logger
-        readers = ReaderPool(log)
+        self.readers = readers ?? ReaderPool(log)
     }
 
     /// The current membership.
     ///
     /// - Throws: `ClientError.unavailable` while the log does not answer, and `invalid` for a Raft cluster.
     public func membership() async throws -> Membership {
-        try await ClientError.translatingLog { try await follow().membership }
+        try await ClientError.translatingLog {
+            let follower = try await follow()
+            try await follower.readUntilWhole(within: .seconds(10))
+            return follower.membership
+        }
     }
 
     /// The current membership, and each new one.
@@ -64,10 +70,18 @@ public struct MemberFeed: Sendable {
     /// log does not answer.
     public func memberships() -> Memberships { Memberships { try await follow() } }
 
+    /// The members that should get traffic now, and after each change. It is like `memberships`, and skips
+    /// the changes that leave these members as they are.
+    ///
+    /// - Parameter labels: what each of them must have.
+    public func endpoints(where labels: [String: String] = [:]) -> EndpointLists {
+        EndpointLists(memberships: memberships(), labels: labels)
+    }
+
     /// Closes the log. Later calls fail.
     public func close() async { await log.close() }
 
-    private func follow() async throws -> any MembershipFollower {
+    private func follow() async throws -> ViewFollower<ListMemberRecord> {
         let follower = try await ViewFollower<ListMemberRecord>(self)
         if follower.isOfOtherKind {
             throw ClientError.invalid(

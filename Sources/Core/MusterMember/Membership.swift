@@ -17,6 +17,8 @@ public struct Membership: Hashable, Sendable {
     public let groups: [Group]
     /// Whether no silent node is removed, because many fell silent at the same time.
     public let isFrozen: Bool
+    /// Whether more members of a list are missing than up, and none has replaced them.
+    var hasOutage = false
 
     /// A node of the cluster.
     public struct Node: Hashable, Sendable {
@@ -39,6 +41,12 @@ public struct Membership: Hashable, Sendable {
         /// Whether it is a member with the data, and keeps up with its Raft groups if it has any. Nil if that
         /// is not known. For a Raft cluster, ask a `LocalNode`.
         public let isSynced: Bool?
+        /// Its labels. Only the nodes of a list have some.
+        public internal(set) var labels: [String: String] = [:]
+        /// Whether it is a member of a list that may get traffic. False in a Raft cluster.
+        public internal(set) var isReady = false
+        /// Whether it would be ready if its heartbeats were not missing.
+        var isOnlySilent = false
         /// Orders the members of a list; nil if the node is no member.
         let rank: UInt64?
 
@@ -117,16 +125,17 @@ public struct Membership: Hashable, Sendable {
     }
 
     package init(alone node: MusterMember.Node, in id: ClusterID) {
-        let only = Node(
+        var only = Node(
             name: node.name, standing: .member, status: .up, role: node.role, address: node.address,
             zone: node.zone, removalDue: nil, refusal: nil, isSynced: true, rank: 0)
+        only.isReady = true
         self.init(of: id, sequence: nil, version: nil, nodes: [only])
     }
 
     /// Whether both are equal except for their decision.
     func isLike(_ other: Membership) -> Bool {
         version == other.version && isFrozen == other.isFrozen && nodes == other.nodes
-            && groups == other.groups
+            && groups == other.groups && hasOutage == other.hasOutage
     }
 }
 

@@ -18,6 +18,7 @@ package struct ConsoleServer: Sendable {
     private let logEndpoint: LogEndpoint?
     private let call: Invocation
     private let cache: AnswerCache
+    private let targets: PrometheusTargets
     private let process: ProcessMetrics
     private let counts = RequestCounts()
     private let suspension = SuspensionWatch()
@@ -34,6 +35,7 @@ package struct ConsoleServer: Sendable {
         self.log = log
         self.tokens = tokens
         cache = AnswerCache(call.program, log)
+        targets = PrometheusTargets(log, logger: call.logger)
         process = ProcessMetrics(call: call)
         let document = OpenAPIDocument(
             version: call.program.version, base: router.base, commands: router.commands,
@@ -113,7 +115,7 @@ package struct ConsoleServer: Sendable {
             if !owner.role.isOfCluster {
                 return .prompt(server(allowsRequests: owner.role == .operator))
             }
-        case .readiness, .metrics, .query, .events:
+        case .readiness, .metrics, .query, .events, .targets:
             if !owner.role.isOfCluster { return reply(to: route) }
         }
         return .prompt(.problem(403, "the \(owner) may not use \(route.name)"))
@@ -132,6 +134,7 @@ package struct ConsoleServer: Sendable {
                 await cache.answer(call)
                     ?? .problem(503, "too many queries at a time").with("Retry-After", "1")
             }
+        case .targets: .later { await targets.answer($0.query) }
         case .request: .prompt(.problem(403, "requests need a token"))
         case .events(let cluster): .later { await events(of: cluster, $0) }
         }

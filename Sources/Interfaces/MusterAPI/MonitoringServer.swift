@@ -104,7 +104,7 @@ package final class MonitoringServer: Sendable {
             page.add(faults)
             write(&page)
             return HTTPResponse(200, "text/plain; version=0.0.4", page.text)
-        case .server, .openAPI, .query, .request, .events, .publish, .log:
+        case .server, .openAPI, .query, .request, .events, .targets, .publish, .log:
             return .problem(404, "not served here")
         }
     }

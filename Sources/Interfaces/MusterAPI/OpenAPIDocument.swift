@@ -25,7 +25,8 @@ struct OpenAPIDocument {
             "servers": .array([
                 ["url": .text("/" + (base + ["api", "v1"]).joined(separator: "/"))]
             ]),
-            "paths": .object(queries + requests + [events] + (servesLog ? [Self.publish] : [])),
+            "paths": .object(
+                queries + requests + [events, targets] + (servesLog ? [Self.publish] : [])),
             "security": servesLog ? .array([["token": .array([])]]) : nil,
             "components": [
                 "schemas": ["problem": Self.problem],
@@ -116,6 +117,27 @@ struct OpenAPIDocument {
             "responses": .object(responses), "requestBody": body,
             "security": body.map { _ in .array([["token": .array([])]]) },
         ]
+    }
+
+    private var targets: ResultValue.Member {
+        let parameters = [
+            Self.parameter("cluster", "the name of the list", ["type": "string"]),
+            Self.parameter(
+                "where", "only the members with this label: KEY=VALUE", ["type": "string"]),
+            Self.parameter("allow-empty", "an empty list is no error", ["type": "boolean"]),
+        ]
+        return .init(
+            name: "/targets",
+            value: [
+                "get": [
+                    "operationId": "targets",
+                    "summary": "the ready members of a list, for http_sd of Prometheus",
+                    "parameters": .array(parameters),
+                    "responses": [
+                        "200": ["description": "the targets", "content": ["application/json": [:]]]
+                    ],
+                ]
+            ])
     }
 
     private var events: ResultValue.Member {

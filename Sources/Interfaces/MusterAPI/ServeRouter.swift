@@ -28,6 +28,8 @@ package struct ServeRouter: Sendable {
         /// A request for a change, with its parameters in the body.
         case request(Command, arguments: [String])
         case events(cluster: String?)
+        /// The ready members of a list, for Prometheus.
+        case targets
         /// CloudEvents of a service.
         case publish
         /// A question of a program that has this server as its log.
@@ -44,6 +46,7 @@ package struct ServeRouter: Sendable {
             case .query(let call): call.input.command
             case .request(let command, _): command.name
             case .events: "events"
+            case .targets: "targets"
             case .publish: "publish"
             case .log(let operation): "log-" + operation.rawValue
             }
@@ -165,6 +168,7 @@ package struct ServeRouter: Sendable {
         let rest = Array(path.dropFirst())
         switch name {
         case "openapi.json" where rest.isEmpty: return .openAPI
+        case "targets" where rest.isEmpty: return .targets
         case "server" where rest.isEmpty: return .server
         case "events" where rest.isEmpty:
             return .events(cluster: query.first { $0.name == "cluster" }?.value)

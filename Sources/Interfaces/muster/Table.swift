@@ -44,7 +44,8 @@ package enum Table {
                     NodeCommand.command, ListCommands.groups, PlacementCommand.command,
                     ListCommands.changes, ListCommands.removals, ListCommands.proposals,
                     ListCommands.commands, PolicyCommand.command,
-                    ManagersCommand.command, WatchCommand.command, WaitCommand.command,
+                    ManagersCommand.command, FollowCommand.command, WatchCommand.command,
+                    WaitCommand.command,
                 ]),
             .init(
                 "Examine the history",

@@ -22,3 +22,9 @@ def test_the_benchmarks_on_kafka_print_figures(kafka):
 def test_the_benchmark_of_the_wrapper_prints_figures():
     output = succeed_in_python("benchmarks.wrapper_figures", MUSTER, "--seconds", 1, "--rounds", 1)
     assert len(re.findall(r"(?m)^\| .* \d+(?:\.\d+)? (?:MB|ms) ", output)) == 4
+
+
+@pytest.mark.step("benchmarks-follow", "serving")
+def test_the_benchmark_of_followers_prints_figures(muster):
+    sizes = ("--rounds", 1, "--followers", 2, "--members", 10)
+    assert succeed_in_python("benchmarks.follow_figures", muster, *sizes).count(" ms (") == 5

@@ -33,6 +33,10 @@ package struct ListMemberRecord: Hashable, Sendable {
     package var isWatched: Bool
     /// When the list was founded; nil before that.
     package var founded: Timestamp?
+    /// The number of members after that decision; nil in records of 0.46.0.
+    package var memberCount: UInt32?
+    /// Rule 10.6: whether the list then had an outage.
+    package var hasOutage: Bool
     @Boxed package var rival: RivalProcess?
 
     /// A process that waits for the name of the node.
@@ -55,7 +59,8 @@ package struct ListMemberRecord: Hashable, Sendable {
         (removalDue, refusal) = (known.removal?.due, known.refusalInEffect)
         (version, memberSince, isSynced) = (list.version, known.memberSince, known.isSynced)
         (notReady, isWatched) = (known.notReady, known.isWatched(under: list.policy))
-        founded = list.founded
+        (founded, hasOutage) = (list.founded, list.hasOutage)
+        memberCount = UInt32(clamping: list.index.memberCount)
         rival = known.rival.map { RivalProcess(mark: $0.mark, isRefused: $0.isRefused) }
     }
 
@@ -104,6 +109,13 @@ extension ListMemberRecord: WireObject {
             "founded", &founded,
             "When the list was founded. It tells the list from one with the same name in another log."
         )
+        try field(
+            "members", &memberCount,
+            "The number of members after the decision. A reader that has another number has not read the whole list."
+        )
+        try field(
+            "outage", &hasOutage, default: false,
+            "Whether more members were then missing than up, or none was up.")
         try field("rival", &rival, "Another process that waits for this name.")
     }
 

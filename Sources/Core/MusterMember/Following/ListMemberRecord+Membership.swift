@@ -12,10 +12,22 @@ extension ListMemberRecord: NodeRecord {
     }
 
     package static func membership(of records: [Self], in id: ClusterID) -> Membership {
-        Membership(
+        var membership = Membership(
             of: id, sequence: records.lazy.map(\.sequence).max(),
             version: records.lazy.map(\.version).max(),
             nodes: records.map(Membership.Node.init))
+        membership.hasOutage = newest(of: records)?.hasOutage ?? false
+        return membership
+    }
+
+    /// A manager writes the records one by one, also when it fills the topic again.
+    package static func areWhole(_ records: some Collection<Self>) -> Bool {
+        guard let expected = newest(of: records)?.memberCount else { return true }
+        return records.count { $0.memberSince != nil } == expected
+    }
+
+    private static func newest(of records: some Collection<Self>) -> Self? {
+        records.max { ($0.at, $0.sequence) < ($1.at, $1.sequence) }
     }
 }
 
@@ -36,5 +48,7 @@ extension Membership.Node {
             role: NodeRole(record.role), address: record.address, zone: record.zone,
             removalDue: record.removalDue, refusal: refusal, isSynced: record.isSynced,
             rank: record.memberSince?.value)
+        (isReady, isOnlySilent) = (record.notReady == nil, record.notReady == .silent)
+        for label in record.labels.all { labels[label.key] = label.value }
     }
 }

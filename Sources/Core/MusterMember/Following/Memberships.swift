@@ -29,7 +29,9 @@ public struct Memberships: AsyncSequence, Sendable {
         /// - Returns: nil if the task was cancelled.
         /// - Throws: `ClientError`, which ends the sequence.
         public mutating func next() async throws -> Membership? {
-            while let membership = try await nextReading()?.membership {
+            while let follower = try await nextReading() {
+                guard follower.isWhole else { continue }
+                let membership = follower.membership
                 if shown?.isLike(membership) == true { continue }
                 shown = membership
                 return membership
@@ -71,6 +73,13 @@ package protocol MembershipFollower: AnyObject {
     /// The membership as far as it was read.
     var membership: Membership { get }
 
+    /// False while that is only a part of what a manager has decided at once.
+    var isWhole: Bool { get }
+
     /// Waits for some seconds, or until something was read.
     func readOn() async throws
+}
+
+extension MembershipFollower {
+    package var isWhole: Bool { true }
 }

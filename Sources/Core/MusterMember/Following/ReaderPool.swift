@@ -9,7 +9,7 @@ package final class ReaderPool: Sendable {
     private let log: any EventLog
     private let idle = Mutex<[any LogReader]>([])
 
-    init(_ log: any EventLog) { self.log = log }
+    package init(_ log: any EventLog) { self.log = log }
 
     /// An idle reader, or a new one.
     package func take() async throws(LogError) -> any LogReader {

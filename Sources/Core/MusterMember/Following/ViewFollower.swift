@@ -16,6 +16,13 @@ package protocol NodeRecord {
 
     /// - Parameter records: by name.
     static func membership(of records: [Self], in id: ClusterID) -> Membership
+
+    /// False if the records show that others are still to be read.
+    static func areWhole(_ records: some Collection<Self>) -> Bool
+}
+
+extension NodeRecord {
+    package static func areWhole(_ records: some Collection<Self>) -> Bool { true }
 }
 
 /// Follows the members view of one cluster, for a node or an observer, which may not read the journal.
@@ -51,6 +58,8 @@ package final class ViewFollower<Record: NodeRecord>: MembershipFollower {
         Record.membership(of: members.values.sorted { $0.node < $1.node }, in: id)
     }
 
+    package var isWhole: Bool { Record.areWhole(members.values) }
+
     /// Whether the cluster has records, but only of another kind.
     var isOfOtherKind: Bool { hasSkippedRecords && members.isEmpty }
 
@@ -64,8 +73,20 @@ package final class ViewFollower<Record: NodeRecord>: MembershipFollower {
         }
     }
 
-    private func read() async throws {
-        for batch in try await reader.next(max: 1024, waitingUpTo: .seconds(10)) {
+    /// Reads on until no record is missing, for at most that long.
+    func readUntilWhole(within limit: Duration) async throws {
+        let deadline = ContinuousClock.now + limit
+        while !isWhole {
+            guard .now < deadline else {
+                throw ClientError.unavailable(
+                    "the topic members has only a part of the list \(id); a manager has to fill it")
+            }
+            try await read(waitingUpTo: deadline - .now)
+        }
+    }
+
+    private func read(waitingUpTo limit: Duration = .seconds(10)) async throws {
+        for batch in try await reader.next(max: 1024, waitingUpTo: limit) {
             for index in batch.indices { try take(batch.record(at: index)) }
             position.offset = batch.next
         }

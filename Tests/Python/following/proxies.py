@@ -1,0 +1,58 @@
+"""Real nginx and HAProxy on loopback, with the followers of the guide. Neither repeats a request, which would hide a loss."""
+import socket
+
+from fixtures.patience import free_ports, wait_for
+
+from following.web import Web
+
+
+def wait_until_it_listens(port: int) -> int:
+    def listens() -> bool:
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", port)) == 0
+
+    wait_for(f"port {port} is open", listens)
+    return port
+
+
+def start_nginx(web: Web) -> int:
+    (port,), folder = free_ports(1), web.folder
+    temporary = " ".join(f"{kind}_temp_path {folder}/{kind};" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
+    (folder / "nginx.conf").write_text(f"""
+        daemon off; pid {folder}/nginx.pid; error_log stderr; events {{}}
+        http {{
+            access_log off; {temporary}
+            upstream web {{ include {folder}/web.inc; }}
+            server {{ listen 127.0.0.1:{port}; location / {{ proxy_pass http://web; proxy_next_upstream off; }} }}
+        }}""")
+    nginx = f"/usr/sbin/nginx -e stderr -c {folder}/nginx.conf"
+    options = ["--each", "server {address};", "--to", folder / "web.inc"]
+    web.run("follow", "--once", *options)
+    web.start("nginx", nginx.split())
+    wait_until_it_listens(port)
+    web.follow(*options, "--then", f"{nginx} -s reload", name="follow-nginx")
+    return port
+
+
+def start_haproxy(web: Web) -> int:
+    (port,), folder = free_ports(1), web.folder
+    (folder / "haproxy.cfg").write_text(f"""
+        defaults
+            mode http
+            retries 0
+            timeout connect 30s
+            timeout client 30s
+            timeout server 30s
+        frontend web
+            bind 127.0.0.1:{port}
+            default_backend web
+        backend web
+            balance roundrobin
+""")
+    haproxy = f"/usr/sbin/haproxy -f {folder}/haproxy.cfg"
+    options = ["--each", "    server {node} {address}", "--to", folder / "web.cfg", "--validate", f'{haproxy} -c -q -f "$MUSTER_LIST_FILE"']
+    web.run("follow", "--once", *options)
+    web.start("haproxy", [*haproxy.split(), "-f", folder / "web.cfg", "-W", "-db"])
+    wait_until_it_listens(port)
+    web.follow(*options, "--then", f"kill -USR2 {web.processes[-1].pid}", name="follow-haproxy")
+    return port
