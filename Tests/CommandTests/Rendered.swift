@@ -58,7 +58,8 @@ struct Rendered {
         for section in layout.sections {
             switch section {
             case .facts(let columns, _):
-                for column in columns where isWide || !column.isWideOnly {
+                for column in columns
+                where (isWide || !column.isWideOnly) && applies(column, to: json) {
                     guard let value = lookUp(json, column.path) else { continue }
                     if isDuration(shape[column.path]) || ["rate", "asOf"].contains(column.path) {
                         continue
@@ -68,13 +69,15 @@ struct Rendered {
                 }
             case .table(_, let rows, let columns, let empty):
                 guard let list = lookUp(json, rows) as? [Any], !list.isEmpty else {
-                    if !empty.isEmpty, !lines.contains(empty) { missing.append(empty) }
+                    let isShown = !empty.isEmpty && columns.contains { applies($0, to: json) }
+                    if isShown, !lines.contains(empty) { missing.append(empty) }
                     continue
                 }
                 guard case .array(let element)? = shape[rows] else { continue }
                 let shown = columns.filter { column in
                     let hasValue = list.contains { lookUp($0, column.path) != nil }
                     return (isWide || !column.isWideOnly) && (hasValue || !column.needsValue)
+                        && list.contains { applies(column, to: $0) }
                 }
                 for row in list { missing += self.missing(row, shown, element, lines) }
             case .blocks(let rows, _, let kinds):
@@ -96,11 +99,16 @@ struct Rendered {
         return missing
     }
 
+    private func applies(_ column: ResultLayout.Column, to row: Any) -> Bool {
+        column.excludedBy.flatMap { lookUp(row, $0) } == nil
+    }
+
     private func missing(
         _ row: Any, _ columns: [ResultLayout.Column], _ shape: ResultShape, _ lines: [String]
     ) -> [String] {
         let cells = columns.map { column -> String? in
-            isDuration(shape[column.path])
+            guard applies(column, to: row) else { return "-" }
+            return isDuration(shape[column.path])
                 ? nil : lookUp(row, column.path).map { cell($0, column, shape) } ?? "-"
         }
         let isThere = lines.contains { line in

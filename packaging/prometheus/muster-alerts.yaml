@@ -56,7 +56,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "A group of {{ $labels.cluster }} has no healthy majority."
+          summary: "{{ $labels.cluster }} has a group without a healthy majority, or is a list without a ready member."
           description: "`muster status` names the cause. See `muster help majorityLost`."
           runbook_url: file:///usr/share/muster/alerts.md#mustermajoritylost
       - alert: MusterHealthUnknown

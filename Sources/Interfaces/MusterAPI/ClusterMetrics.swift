@@ -21,6 +21,8 @@ package struct ClusterMetrics: Sendable {
         var reported: [NodeProblem.Code: Int] = [:]
         var members: [NodeState.Liveness: Int] = [:]
         var counts: [String: Double] = [:]
+        /// Nil unless the row is one list of members.
+        var listVersion: MembershipVersion?
         /// The parts of `reported` and `members` that are held.
         var heldReported: [NodeProblem.Code: Int] = [:]
         var heldMembers: [NodeState.Liveness: Int] = [:]
@@ -33,7 +35,11 @@ package struct ClusterMetrics: Sendable {
             for name in ["groups", "changes", "removals", "proposals"] {
                 counts[name, default: 0] += value[ResultPath([name])].amount
             }
+            for name in ["ready", "synced"] where value[ResultPath([name])] != nil {
+                counts[name, default: 0] += value[ResultPath([name])].amount
+            }
             guard let state else { return }
+            if name == state.id.text { listVersion = state.listVersion }
             if state.isPlaced {
                 counts["moves", default: 0] += Double(state.moves.count)
                 counts["short", default: 0] += Double(state.groupsWithTooFewVoters.count)
@@ -82,7 +88,7 @@ package struct ClusterMetrics: Sendable {
     package func write(to page: inout MetricsPage) {
         page.add(
             "muster_cluster_health", .gauge,
-            "0 well, 1 degraded, 2 troubled, 3 frozen, 4 a group has no majority, 5 unknown.",
+            "0 well, 1 degraded, 2 troubled, 3 frozen, 4 a group has no majority or a list no ready member, 5 unknown.",
             rows.map { .init(["cluster": $0.name], Double($0.health.number)) })
         writeProblems(
             "node_problems", \.reported, "Nodes whose agents report a problem", to: &page)
@@ -91,6 +97,7 @@ package struct ClusterMetrics: Sendable {
             to: &page)
         writeMembers("members", \.members, "Members by status.", to: &page)
         writeMembers("held_members", \.heldMembers, "Held members by status.", to: &page)
+        writeLists(to: &page)
         let gauges: [(name: String, key: String, help: String)] = [
             ("groups", "groups", "Groups."),
             ("degraded_groups", "degraded", "Groups with too few voters."),
@@ -108,6 +115,22 @@ package struct ClusterMetrics: Sendable {
                 "muster_cluster_" + gauge.name, .gauge, gauge.help,
                 rows.map { .init(["cluster": $0.name], $0.counts[gauge.key] ?? 0) })
         }
+    }
+
+    /// A Raft cluster has none of these series.
+    private func writeLists(to page: inout MetricsPage) {
+        func samples(_ value: (Row) -> Double?) -> [MetricsPage.Sample] {
+            rows.compactMap { row in value(row).map { .init(["cluster": row.name], $0) } }
+        }
+        page.add(
+            "muster_cluster_list_version", .gauge, "The version of a list of members.",
+            samples { row in row.listVersion.map { Double($0.value) } })
+        page.add(
+            "muster_cluster_ready_members", .gauge, "Members of a list that may get traffic.",
+            samples { $0.counts["ready"] })
+        page.add(
+            "muster_cluster_synced_members", .gauge, "Members of a list that have the data.",
+            samples { $0.counts["synced"] })
     }
 
     private func writeProblems(

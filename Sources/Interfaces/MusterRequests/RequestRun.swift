@@ -94,7 +94,7 @@ package struct RequestRun: Sendable {
         if let first = try await firstUse(query, state), first != request.action {
             requester.context.note(
                 """
-                the request id \(request.id.text) was used before, to \(Messages.asked(first)): \
+                the request id \(request.id.text) was used before, to \(Messages.asked(first, inList: state.hasMemberList)): \
                 nothing was sent; leave --id out, or choose another one
                 """)
             (outcome.word, outcome.refusal) = (.rejected, Refusal.duplicate())
@@ -188,7 +188,7 @@ package struct RequestRun: Sendable {
             requester.context.note("\(warning)")
         }
         let partition = query.projection.reader.partition(of: state.id) ?? 0
-        sent.begin(request, of: query.namesCluster ? state.id : nil)
+        sent.begin(request, of: query.namesCluster ? state.id : nil, inList: state.hasMemberList)
         let (position, appended) = try await query.log.append(record, to: partition)
         sent.confirm(request.id)
         var outcome = RequestOutcome(
@@ -196,6 +196,7 @@ package struct RequestRun: Sendable {
         outcome.background = Messages.oldData(request.action, state)
         outcome.position = position
         outcome.appended = appended
+        outcome.policy = state.policy
         outcome.version = state.membershipVersion
         return outcome
     }
@@ -244,8 +245,12 @@ package struct RequestRun: Sendable {
         }
         if let change = change(follower, outcome) {
             outcome.steps = GroupStep.all(of: change)
+        } else if outcome.word == .accepted, let state = follower.state(of: outcome.cluster),
+            state.hasMemberList
+        {
+            outcome.about.append(state.copyProgress(for: request.action))
         } else if outcome.word == .accepted, let node, takesReplicasAway,
-            let state = follower.state(of: outcome.cluster), !state.hasMemberList
+            let state = follower.state(of: outcome.cluster)
         {
             outcome.steps = state.moves(from: node).flatMap(GroupStep.all(of:))
             outcome.about.append(
@@ -278,9 +283,16 @@ package struct RequestRun: Sendable {
         } else if outcome.word == .accepted, let node,
             let state = follower.state(of: outcome.cluster)
         {
-            live.show(state.drainLines(of: node, now: now))
+            live.show(
+                state.hasMemberList
+                    ? [
+                        .init(
+                            "\(outcome.wish): \(state.copyProgress(for: request.action)), \(Messages.length(elapsed))"
+                        )
+                    ]
+                    : state.drainLines(of: node, now: now))
         } else if elapsed > .milliseconds(500) {
-            let what = EscapedText(Messages.asked(request.action))
+            let what = EscapedText(outcome.wish)
             let awaited: EscapedText = outcome.awaited == nil ? "a manager" : "new reports"
             live.show([.init("\(what): waiting for \(awaited), \(Messages.length(elapsed))")])
         }

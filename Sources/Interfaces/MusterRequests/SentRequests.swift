@@ -8,6 +8,7 @@ package final class SentRequests: Sendable {
     private struct Entry {
         let request: Request
         let cluster: ClusterID?
+        let isInList: Bool
         /// Whether the log has confirmed it. Before that, it may have the request already.
         var isConfirmed = false
     }
@@ -19,13 +20,13 @@ package final class SentRequests: Sendable {
     /// Notes a request that is sent now.
     ///
     /// - Parameter cluster: the cluster that commands have to name; nil: none.
-    func begin(_ request: Request, of cluster: ClusterID?) {
+    func begin(_ request: Request, of cluster: ClusterID?, inList: Bool) {
         requests.withLock { entries in
             // A command asks for a permit again only after a refusal.
             entries.removeAll {
                 request.action.asksForPermit && $0.request.action == request.action
             }
-            entries.append(Entry(request: request, cluster: cluster))
+            entries.append(Entry(request: request, cluster: cluster, isInList: inList))
         }
     }
 
@@ -43,17 +44,18 @@ package final class SentRequests: Sendable {
         if sent.isEmpty { return "stopped; no request was sent" }
         let lines = sent.map { entry -> EscapedText in
             let (request, cluster) = (entry.request, entry.cluster)
+            let wish = Messages.asked(request.action, inList: entry.isInList)
             let wait = CommandText(
                 "wait", options: ["--for", "request/\(request.id.text)=ended"], of: cluster)
             if !entry.isConfirmed {
                 return """
-                    \(Messages.asked(request.action)): the log has not confirmed the request, but it \
+                    \(wish): the log has not confirmed the request, but it \
                     may have it
                       find out: \(wait.description)
                     """
             }
             let follow: EscapedText = """
-                \(Messages.asked(request.action)): the request was sent and continues
+                \(wish): the request was sent and continues
                   follow it: \(wait.description)
                 """
             if request.action.asksForPermit, let node = request.action.node {
@@ -66,7 +68,11 @@ package final class SentRequests: Sendable {
                 return follow
                     + "\n  if you will not stop the node, take it back: \(release.description)"
             }
-            guard request.action.beginsChange, let node = request.action.node else { return follow }
+            guard request.action.beginsChange, var node = request.action.node else { return follow }
+            // In a list, a replacement ends with the join of the new node.
+            if entry.isInList, case .replace(_, let successor?) = request.action {
+                node = successor
+            }
             return follow
                 + "\n  cancel it: \(CommandText(.cancel(node: node), of: cluster).description)"
         }

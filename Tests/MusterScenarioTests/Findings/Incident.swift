@@ -191,11 +191,62 @@ enum Incident {
                 fault: [unreportedDeletion, "wait 30s; policy join=listed"],
                 says: "publish group-deleted", remedy: ["deny n1 g2"])
         case .listSuspended: memberWithRaftGroup
+        case .nodeUnannounced: heartbeatWithoutStart
+        case .drained:
+            .cluster(
+                "away", fault: listOfTwo + [.listed("r1", .drain(node: first))], nodes: ["n1"],
+                says: "`muster release n1`", remedy: [.listed("r2", .release(node: first))])
+        case .noReadyMember:
+            .cluster(
+                "away", fault: [.listed(.nodeUp, "n1"), .listed("r1", .drain(node: first))],
+                nodes: ["n1"], says: "`muster release n1`",
+                remedy: [.listed("r2", .release(node: first))])
+        case .nodeDisplaced:
+            .cluster(
+                "away",
+                fault: listOfTwo + [.listed(.nodeUp, "n3") { $0.address = "n1:80" }],
+                nodes: ["n1"], says: "`muster remove n1`",
+                remedy: [.listed("r1", .remove(node: first))])
+        case .dataUnconfirmed:
+            .cluster(
+                "away", fault: listOfTwo + [.listed(.nodeUp, "n1")], nodes: ["n1"],
+                says: "`muster adopt --identity-of n1`",
+                remedy: [.listed("r1", .adopt(node: first))])
+        case .dataAway:
+            .cluster(
+                "away",
+                fault: listOfTwo + [
+                    .listed(.nodeDown, "n2"), .listed(.nodeDown, "n1"),
+                    .listed(.nodeUp, "n2") { $0.blank = false },
+                ], nodes: ["n1"], says: "start n1",
+                remedy: [.listed(.nodeUp, "n1") { $0.blank = false }])
         case .noServer:
             .cluster(
                 "policy join=listed", fault: ["up n1; wait 10s"], says: "Start the first server",
                 remedy: ["policy listed=n1; found g1 n1"])
         }
+    }
+
+    private static let first = NodeID(unchecked: "n1")
+
+    private static var listOfTwo: [IncidentStep] {
+        [
+            .listed(.nodeUp, "n1") { $0.address = "n1:80" }, .listed(.nodeUp, "n2"),
+            .listed(.synced, "n2"),
+        ]
+    }
+
+    /// No manager decides for that cluster in a script, so the process is stopped instead of being announced.
+    private static var heartbeatWithoutStart: Incident {
+        .log(
+            fault: { scene in
+                var heartbeat = Heartbeat(identity: NodeIdentity(first), boot: .unknown, copies: [])
+                heartbeat.isShort = true
+                let record = InputMessage(ClusterID(unchecked: "web"), .heartbeat(heartbeat))
+                    .outgoing(EventOrigin(id: "h1", source: "/script"))
+                _ = try await scene.log.append(NewRecord(record, 0))
+                try await scene.play(["wait 4s"])
+            }, says: "Stop it", remedy: { try await $0.play(["wait 30s"]) })
     }
 
     private static var memberWithRaftGroup: Incident {

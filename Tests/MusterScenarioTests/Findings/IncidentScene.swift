@@ -22,6 +22,8 @@ struct IncidentScene {
 
     var runner = ScriptRunner()
     var world: ScriptWorld { runner.world }
+    /// Nil unless the cluster is a list. The world then has only its description.
+    fileprivate var list: AnyCluster?
 
     var findings: [FindingView] {
         ClusterProblems(of: world.state, world.evidence, now: world.now, isAlone: true).findings
@@ -65,14 +67,29 @@ struct IncidentStep: ExpressibleByStringInterpolation {
     /// The rules of a list decide the input. Scripts have only those of Raft.
     static func inList(_ content: Input.Content) -> Self {
         Self { scene in
-            var cluster = AnyCluster(scene.world.state)
+            var cluster = scene.list ?? AnyCluster(scene.world.state)
             let input = Input(cluster: cluster.id, source: .dryRun, content: content)
             let decision = try #require(
                 cluster.decisionOfList(
                     on: input, given: ListEvidence(), at: scene.world.now, allowsShortDelay: false))
             cluster.evolve(decision, hash: cluster.head.hash)
-            scene.runner.world.state = cluster.described
+            (scene.list, scene.runner.world.state) = (cluster, cluster.described)
         }
+    }
+
+    /// A lifecycle event in a list.
+    static func listed(
+        _ kind: LifecycleEvent.Kind, _ node: String,
+        _ fill: (inout LifecycleEvent) -> Void = { _ in }
+    ) -> Self {
+        var event = LifecycleEvent(kind, of: NodeID(unchecked: node))
+        fill(&event)
+        return .inList(.fact(.lifecycle(event)))
+    }
+
+    /// An operator's request in a list.
+    static func listed(_ id: String, _ action: Request.Action) -> Self {
+        .inList(.request(.ofOperator(id, action, overrides: [])))
     }
 
     /// The agents of the nodes report these problems, and no others.

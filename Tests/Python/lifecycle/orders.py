@@ -1,8 +1,12 @@
 """A cluster whose members follow from events, with its manager."""
+import json
+import shlex
 import uuid
 
 from fixtures.muster import Muster
 from fixtures.patience import wait_for
+
+DISK = "0123456789abcdef0123456789abcdef"
 
 
 class Orders(Muster):
@@ -35,3 +39,20 @@ class Orders(Muster):
             return [f"{row['action']} {row['node']} {row.get('source') or row['version']}" for row in rows]
 
         return wait_for(f"{count} commands are published", lambda: len(found := read()) >= count and found)
+
+
+def finding(muster: Muster, code: str) -> dict:
+    def find() -> dict | None:
+        status = json.loads(muster.run("status", "-o", "json", check=False).stdout)
+        return next((each for each in status["findings"] if each["code"] == code), None)
+
+    return wait_for(f"status finds {code}", find)
+
+
+def follow(muster: Muster, action: dict) -> None:
+    muster.run(*shlex.split(action["command"])[1:], "--no-wait")
+
+
+def serve(orders: Orders, *options: str) -> None:
+    orders.start("serve", [orders.program, "serve", *options])
+    wait_for("the server listens", lambda: "://127.0.0.1" in (orders.folder / "serve.txt").read_text())

@@ -1,8 +1,6 @@
 """What operators see of a cluster whose members follow from events, and what they can do about it."""
 import csv
-import json
 import re
-import shlex
 import time
 import urllib.request
 
@@ -11,24 +9,11 @@ from fixtures.muster import Muster
 from fixtures.patience import PATIENCE, free_ports, wait_for
 from serving.browser import Browser
 
-from lifecycle.orders import Orders
+from lifecycle.orders import DISK, Orders, finding, follow, serve
 
 pytestmark = pytest.mark.step("member-lists", "quick")
 
-WORDS_OF_RAFT = re.compile("leader|quorum|majority|learner|etcd", re.IGNORECASE)
-DISK = "0123456789abcdef0123456789abcdef"
-
-
-def finding(muster: Muster, code: str) -> dict:
-    def find() -> dict | None:
-        status = json.loads(muster.run("status", "-o", "json", check=False).stdout)
-        return next((each for each in status["findings"] if each["code"] == code), None)
-
-    return wait_for(f"status finds {code}", find)
-
-
-def follow(muster: Muster, action: dict) -> None:
-    muster.run(*shlex.split(action["command"])[1:], "--no-wait")
+WORDS_OF_RAFT = re.compile("leader|quorum|majority|learner|etcd|agent|voter|(?<!sync)group|replica|server|0{32}", re.IGNORECASE)
 
 
 def restore(orders: Orders) -> None:
@@ -37,20 +22,20 @@ def restore(orders: Orders) -> None:
     orders.start("second", [orders.program, "manager"])
 
 
-def serve(orders: Orders, *options: str) -> None:
-    orders.start("serve", [orders.program, "serve", *options])
-    wait_for("the server listens", lambda: "://127.0.0.1" in (orders.folder / "serve.txt").read_text())
-
-
 def test_no_answer_speaks_of_raft():
     with Orders() as orders:
         orders.join("n1", "n2", "n3")
         orders.publish("node-up", "n4", "--has-data")
         orders.publish("node-down", "n3")
-        orders.wait("orders", "node/n3=down")
-        answers = [orders.run("status", check=False).stdout]
-        for line in ("removals", "why n3", "hold n2", "release n2", "add n4 --dry-run", "remove n3 --dry-run", "cancel n3", "remove n3",
-                     "add n4 --no-wait", "nodes", "node n1", "why n3 --all", "why n4 --all", "at 5", "members", "log", "replay", "verify"):
+        orders.publish("node-up", "n5")
+        orders.wait("orders", "node/n3=down", "node/n5=up")
+        answers = [orders.run("status", *form, check=False).stdout for form in ([], ["-o", "wide"])]
+        for line in "clusters", "nodes", "node n3", "removals", "changes", "commands", "policy", "at now", "topics members", "topics commands":
+            answers += [orders.run(*line.split(), *form).stdout for form in ([], ["-o", "wide"])]
+        answers.append(orders.run("add", "n3", check=False).stdout)
+        for line in ("drain n1 --dry-run", "drain n1 --no-wait", "drain n2", "release n2", "replace n3 --with n5 --dry-run", "why n3", "hold n2", "release n2", "add n4 --dry-run", "remove n3 --dry-run", "cancel n3", "remove n3",
+                     "add n4 --no-wait", "nodes", "node n1", "why n3 --all", "why n4 --all", "at 5", "members", "log", "replay", "verify",
+                     "why n2 --all", "log -o wide", "diff 1 now"):
             answers.append(orders.run(*line.split()).stdout)
         assert all(answers)
         assert [line for line in "".join(answers).splitlines() if WORDS_OF_RAFT.search(line)] == []
@@ -134,7 +119,7 @@ def test_the_json_of_the_topics_has_the_fields_of_the_records():
                 "synced": True, "role": "voter", "zone": "west"}.items() <= orders.ask("topics", "members")["nodes"][0].items()
 
 
-def test_over_https_a_node_speaks_for_itself_and_an_observer_only_about_up_and_down():
+def test_over_https_a_node_speaks_for_itself_and_an_observer_only_about_up_down_and_ready():
     with Orders() as orders:
         port, = free_ports(1)
         serve(orders, "--serve-log", f"127.0.0.1:{port}")
@@ -158,6 +143,9 @@ def test_over_https_a_node_speaks_for_itself_and_an_observer_only_about_up_and_d
         assert [each["source"] for each in orders.ask("topics", "commands", *as_node)["commands"]] == ["n1"]
         assert orders.ask("topics", "members", *as_node)["nodes"][0]["node"] == "n1"
         assert not may("probe", "synced", "n2") and not may("probe", "node-up", "n1", "--blank")
+        assert not any(may("probe", "node-up", "n1", *more.split()) for more in ("--lease 2s", "--no-data", "--founded 2026-01-01"))
+        assert not may("probe", "heartbeat", "n1") and not may("n2", "node-unready", "n1")
+        assert may("probe", "node-unready", "n1") and may("probe", "node-ready", "n1")
         assert may("n2", "synced", "n2") and may("probe", "node-down", "n2")
         orders.wait("orders", "node/n2=member", "node/n2=down")
 
@@ -169,10 +157,11 @@ def test_the_console_and_the_metrics_show_the_list():
         orders.publish("node-down", "n2")
         address = f"127.0.0.1:{free_ports(1)[0]}"
         serve(orders, "--listen", address)
-        for page, text in ("", "n2 is down"), ("/node/n2", "Identity"), ("/try?node=n1", "besides n1"), ("/replicas", "no groups"):
-            browser.open(f"http://{address}/#/orders{page}")
+        for page, text in [("", "n2 is down"), ("orders", "no: down"), ("orders/node/n2", "Identity"), ("orders/try?node=n1", "besides n1"),
+                           ("orders/try?do=drain&node=n1", "drain n1: possible"), ("orders/history", "Membership after")]:
+            browser.open(f"http://{address}/#/{page}")
             browser.shows(text)
-            assert not WORDS_OF_RAFT.search(browser.text())
+            assert not WORDS_OF_RAFT.search(browser.text()), browser.text()
         browser.open(f"http://{address}/#/orders/history")
         browser.shows("all periods of membership")
         for link in browser.run("[...document.querySelectorAll('a[download]')].map(link => link.href)"):

@@ -151,7 +151,8 @@ UNCHECKED = r"@unchecked Sendable|nonisolated\(unsafe\)|Unmanaged\.passRetained"
 # The core translates old forms. The model has their types and codes, and the wire their fields.
 OLD_FORMS = re.compile(r"Sources/Raft/(Rules/)?(Muster\w+/OldForms/|MusterModel/Refusals/Refusal(\+StoredReason)?\.swift)")
 # The modules that set these fields, or assess them.
-RAW_FIELDS = re.compile(r"Sources/Raft/Rules/Muster(State|Liveness)/")
+# The node of a list has no assessment.
+RAW_FIELDS = re.compile(r"Sources/Raft/Rules/Muster(State/|Liveness/|Findings/Symptoms/List)")
 PLACE = re.compile(r'(?<![\w}.])/(home(?!/op\b)|root|Users|work)/|"/tmp/')
 
 # The rule, the files to which it applies, the function that finds violations, and a file that violates it.

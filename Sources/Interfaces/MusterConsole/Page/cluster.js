@@ -2,12 +2,13 @@
 import {h, ago, at, count, prose, until} from './dom.js';
 import {get} from './api.js';
 import {findings} from './findings.js';
-import {badge, changes, decisions, feed, health, matrix, refusal, removals, view} from './parts.js';
+import {badge, changes, decisions, feed, health, isOfList, labels, matrix, refusal, removals, view, watched} from './parts.js';
 import {nodeStory} from './timeline.js';
 
-/** The heading of every view of a cluster, with links to the other views. */
-export function heading(name, here, title, ...facts) {
-  const tabs = [['now', 'Now', view(name)], ['replicas', 'Replicas', view(name, 'replicas')], ['history', 'History', view(name, 'history')], ['try', 'Try a change', view(name, 'try')]];
+/** The heading of every view of a cluster, with links to the other views. A list of members has no replicas. */
+export function heading(name, isList, here, title, ...facts) {
+  const tabs = [['now', 'Now', view(name)], ['replicas', 'Replicas', view(name, 'replicas')], ['history', 'History', view(name, 'history')], ['try', 'Try a change', view(name, 'try')]]
+    .filter(([key]) => !isList || key !== 'replicas');
   return [
     h('div.head', null, h('h1', {tabindex: '-1'}, title ?? name), facts),
     h('nav.tabs', {'aria-label': name}, tabs.map(([key, text, href]) => h('a', {href, 'aria-current': key === here ? 'page' : null}, text))),
@@ -40,8 +41,9 @@ export function cluster(name, context) {
     render() {
       const state = data.status.clusters[0];
       return [
-        heading(name, 'now', null, health(state.health), h('ul.facts', null,
+        heading(name, isOfList(state), 'now', null, health(state.health, isOfList(state)), h('ul.facts', null,
           state.workingLabel && h('li', null, h('b', null, state.workingLabel), ' nodes up'),
+          isOfList(state) && h('li', null, h('b', null, `${state.ready} of ${state.members}`), ' members ready'),
           state.serversDown > 0 && h('li', null, h('b', null, state.serversDown), state.serversDown === 1 ? ' server down' : ' servers down'),
           state.listVersion ? h('li', null, 'version ', h('b', null, state.listVersion)) : h('li', null, h('b', null, state.groups), state.groups === 1 ? ' group' : ' groups'),
           h('li', null, 'Muster ', h('b', null, state.activity)),
@@ -51,7 +53,7 @@ export function cluster(name, context) {
           h('div.urgent', null,
             data.removals.length > 0 && h('section.sheet', {id: 'removals'}, h('h2', null, 'Removals'), removals(name, data.removals, {isAllowed: context.server.allowsRequests})),
             data.changes.length > 0 && h('section.sheet', null, h('h2', null, 'Changes under way'), changes(name, data.changes)),
-            !data.removals.length && !data.changes.length && !data.nodes.some(each => each.source) && h('section.sheet', null, h('p.empty', null, 'Nothing is being removed or changed.'))),
+            !data.removals.length && !data.changes.length && h('section.sheet', null, h('p.empty', null, 'Nothing is being removed or changed.'))),
           h('section.sheet.members', null, h('h2', null, state.listVersion ? 'Nodes' : 'Nodes and groups'), matrix(name, data.nodes, data.groups)),
           h('section.sheet.latest', null, h('h2', null, 'Latest decisions'), feed(decisions(data.log).slice(0, 12)))),
       ];
@@ -78,7 +80,8 @@ export function node(name, id) {
       const facts = [
         ['Status', [data.condition, data.conditionSince && [' since ', at(data.conditionSince)]]], ['Role', data.roleLabel],
         ['Added in', data.memberSince && `version ${data.memberSince}`], ['Copies from', data.source],
-        ['Address', data.address], ['Zone', data.zone], ['Started', data.started && ago(data.started)], ['Start', data.start],
+        ['Ready', data.readyLabel], ['Watched', watched(data)],
+        ['Address', data.address], ['Labels', labels(data)], ['Process', data.process], ['Zone', data.zone], ['Started', data.started && ago(data.started)], ['Start', data.start],
         ['Held until', data.heldUntil && at(data.heldUntil)], ['Disk', data.store && h('code', null, data.store)],
         ['Removed', data.tombstone && [removedBecause[data.tombstone.reason] ?? data.tombstone.reason, ', ', at(data.tombstone.at)]],
         ['Why it does not join', data.refusal && refusal(data.refusal)],
@@ -86,12 +89,12 @@ export function node(name, id) {
       ].filter(([, value]) => value);
       const columns = ['Group', 'Role', 'Server', 'Healthy', 'Behind', 'Data'];
       return [
-        heading(name, null, id, badge(data.membership, ''), badge(data.condition, {'server down': 'bad', 'no data': 'bad', up: 'good', suspect: 'warning', 'agent silent': 'warning', stopping: 'warning', down: 'bad'}[data.condition])),
+        heading(name, isOfList(data), null, id, badge(data.membership, ''), badge(data.condition, {'server down': 'bad', 'no data': 'bad', up: 'good', suspect: 'warning', 'agent silent': 'warning', stopping: 'warning', down: 'bad'}[data.condition])),
         findings(data.findings),
         h('div.split', null,
           h('div', null,
             h('section.sheet', null, h('h2', null, 'Identity'), h('table', null, h('tbody', null, facts.map(([key, value]) => h('tr', null, h('th', {scope: 'row'}, key), h('td', null, value)))))),
-            data.synced === undefined && h('section.sheet', null, h('h2', null, 'Groups'), data.groups.length ? h('div.scroll', null, h('table', null,
+            !isOfList(data) && h('section.sheet', null, h('h2', null, 'Groups'), data.groups.length ? h('div.scroll', null, h('table', null,
               h('thead', null, h('tr', null, columns.map(text => h('th', {scope: 'col'}, text)))),
               h('tbody', null, data.groups.map(group => h('tr', null, h('th', {scope: 'row'}, group.group), h('td', null, group.leads ? 'leader' : group.role ?? '–'),
                 h('td', null, group.server ?? '–'), h('td', null, group.healthy === undefined ? '–' : group.healthy ? 'yes' : 'no'),

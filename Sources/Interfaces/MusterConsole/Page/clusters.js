@@ -2,7 +2,7 @@
 import {h, ago, count, prose} from './dom.js';
 import {get} from './api.js';
 import {findings} from './findings.js';
-import {health, healths, view} from './parts.js';
+import {health, healths, isOfList, view} from './parts.js';
 
 const rank = Object.keys(healths);
 /** The number of rows of a long list that are drawn before the first paint. */
@@ -36,12 +36,12 @@ export function clusters() {
       return [
         h('div.head', null, h('h1', {tabindex: '-1'}, count(all.length, 'cluster')),
           h('div.chips', {role: 'group', 'aria-label': 'Only clusters that are'}, counts.map(([word, number]) =>
-            h('button', {'data-do': 'health', 'data-word': word, 'aria-pressed': String(state.health === word)}, `${number.toLocaleString()} `, health(word)))),
+            h('button', {'data-do': 'health', 'data-word': word, 'aria-pressed': String(state.health === word)}, `${number.toLocaleString()} `, health(word, all.some(isOfList))))),
           h('label', null, h('span.unseen', null, 'Filter by name'), h('input', {type: 'search', id: 'filter', placeholder: 'Filter by name  /', value: state.filter, 'data-do': 'filter'}))),
         findings(status.findings.filter(finding => !finding.cluster)),
         status.quarantined > 0 && h('ul.notes', null, h('li', null, prose(status.quarantine))),
         all.length > 20 && h('div.map', {'aria-hidden': 'true'}, all.map(each =>
-          h('a', {href: view(each.cluster), tabindex: '-1', title: `${each.cluster}: ${healths[each.health][1]}`, class: healths[each.health][0]}))),
+          h('a', {href: view(each.cluster), tabindex: '-1', title: `${each.cluster}: ${each.health === 'lost' && isOfList(each) ? 'outage' : healths[each.health][1]}`, class: healths[each.health][0]}))),
         h('section.sheet', null, shown.length ? table(this.isPartial ? shown.slice(0, firstRows) : shown, reasons) : h('p.empty', null,
           all.length ? 'No cluster matches.' : 'The log contains no clusters yet. Start an agent, or set a policy with “muster configure --cluster NAME”.')),
       ];
@@ -59,12 +59,13 @@ function reason(finding) {
 }
 
 function table(clusters, reasons) {
-  const head = [['Health'], ['Cluster'], ['', 'why wide'], ['Muster', 'number'], ['Nodes up', 'number'], ['Groups', 'number'], ['Changes', 'number'], ['Removals', 'number'], ['Last decision', 'number']];
+  const hasGroups = !clusters.every(isOfList);
+  const head = [['Health'], ['Cluster'], ['', 'why wide'], ['Muster', 'number'], ['Nodes up', 'number'], ...hasGroups ? [['Groups', 'number']] : [], ['Changes', 'number'], ['Removals', 'number'], ['Last decision', 'number']];
   return h('table.rows', null, h('thead', null, h('tr', null, head.map(([text, kind]) => h('th', {scope: 'col', class: kind}, text || h('span.unseen', null, 'Why'))))),
     h('tbody', null, clusters.map(each => h('tr', {'data-key': each.cluster},
-      h('td', null, health(each.health)), h('th', {scope: 'row'}, h('a', {href: view(each.cluster)}, each.cluster)),
+      h('td', null, health(each.health, isOfList(each))), h('th', {scope: 'row'}, h('a', {href: view(each.cluster)}, each.cluster)),
       h('td.why', null, each.health === 'well' ? '' : reason(reasons.get(each.cluster))),
       h('td.number', null, each.activity),
-      h('td.number', null, each.workingLabel ?? 'not known'), h('td.number', null, each.groups),
+      h('td.number', null, each.workingLabel ?? 'not known'), hasGroups && h('td.number', null, isOfList(each) ? '–' : each.groups),
       h('td.number', null, each.changes || '–'), h('td.number', null, each.removals || '–'), h('td.number', null, ago(each.at))))));
 }

@@ -1,7 +1,7 @@
 // The history of a cluster: the membership after any decision, its reasons, and the differences between two decisions.
 import {h, at, count, date, prose} from './dom.js';
 import {address, get} from './api.js';
-import {badge, decisions, feed, matrix, removals, tone, view} from './parts.js';
+import {badge, decisions, feed, isOfList, matrix, removals, tone, view} from './parts.js';
 import {heading} from './cluster.js';
 import {timeline, timelineKey} from './timeline.js';
 
@@ -29,7 +29,7 @@ export function history(name, options, {go}) {
       const {past, here, newest, all, before, diff, why} = data;
       const place = all.findIndex(each => each.seq === past.seq);
       return [
-        heading(name, 'history'),
+        heading(name, isOfList(past), 'history'),
         h('section.sheet', {'aria-label': 'Timeline'},
           h('div.moment', null, h('h2', {role: 'status'}, date(past.appended), ' ', h('span.quiet', null, `decision ${here.toLocaleString()} of ${newest.toLocaleString()}`)),
             h('button', {'data-do': 'step', 'data-by': '-1', disabled: here <= 1}, 'Earlier'), h('button', {'data-do': 'step', 'data-by': '1', disabled: here >= newest}, 'Later'),

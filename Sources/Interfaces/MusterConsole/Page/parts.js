@@ -17,10 +17,19 @@ export const healths = {
 
 export function badge(text, tone) { return h('span.badge', {class: tone}, text); }
 
-export function health(word) {
+/** Whether a cluster, a node or a change is one of a list of members. */
+export function isOfList(row) { return 'listVersion' in row; }
+
+/** `isList`: whether the word may be about a list of members, which has no majority to lose. */
+export function health(word, isList = false) {
   const [tone, text] = healths[word] ?? ['', word];
-  return badge(text, tone);
+  return badge(isList && word === 'lost' ? 'outage' : text, tone);
 }
+
+/** The labels of a node in a list. */
+export function labels(node) { return Object.entries(node.labels ?? {}).map(([key, value]) => `${key}=${value}`).join(' '); }
+
+export function watched(node) { return isOfList(node) && (node.watched ? 'by heartbeats' : 'by nobody'); }
 
 /** The sentence of a refusal, with its code beside it. */
 export function refusal({code, sentence}) {
@@ -89,7 +98,7 @@ export function matrix(cluster, nodes, groups, isPast = false) {
   const state = node => node.membership === 'removed' ? 'removed' : !isPast && node.statusLabel === 'down' ? 'down' : null;
   const more = [['Status', node => node.condition], ['Since', node => node.conditionSince && (isPast ? at : ago)(node.conditionSince)],
     ['Added in', node => node.memberSince && `version ${node.memberSince}`], ['Copies from', node => node.source],
-    ['Address', node => node.address], ['Zone', node => node.zone]].filter(([, value]) => isWide && rows.some(value));
+    ['Ready', node => node.readyLabel], ['Watched', node => watched(node) || null], ['Address', node => node.address], ['Labels', labels], ['Zone', node => node.zone]].filter(([, value]) => isWide && rows.some(value));
   const row = node => h('tr', {'data-key': node.node, class: state(node)},
     h('th', {scope: 'row', title: node.address || null}, h('a', {href: view(cluster, 'node', node.node)}, node.node), h('small', null, describe(node))),
     columns.map(group => cell(node, group, isPast)), more.map(([, value]) => h('td.more', null, value(node) ?? '')));
@@ -97,7 +106,7 @@ export function matrix(cluster, nodes, groups, isPast = false) {
     more.map(([text]) => h('th.more', {scope: 'col'}, text)));
   const foot = h('tr', null, h('th', {scope: 'row'}, isPast ? 'Voters' : 'Healthy voters'), columns.map(majority), more.length > 0 && h('td.more', {colspan: more.length}));
   return [
-    h('div.scroll', {tabindex: '0', role: 'region', 'aria-label': 'Nodes and groups'},
+    h('div.scroll', {tabindex: '0', role: 'region', 'aria-label': isOfList(nodes[0]) ? 'Nodes' : 'Nodes and groups'},
       h('table.matrix', {class: isWide ? 'roomy' : null}, h('thead', null, head), h('tbody', null, rows.map(row)), groups.length > 0 && h('tfoot', null, foot))),
     groups.length > 0 && legend(isPast),
     groups.length > columnsMax && h('p.quiet', null, `${columnsMax} of ${groups.length} groups are shown, the least healthy ones. `, h('a', {href: view(cluster, 'replicas')}, 'Replicas'), ' sums up all.'),
@@ -147,6 +156,7 @@ const doing = {
 export function changes(cluster, all) {
   return all.map(change => h('div.countdown', {'data-key': change.node},
     h('div.line', null, h('span', null, change.kind + ' ', h('a', {href: view(cluster, 'node', change.node)}, h('strong', null, change.node)),
+      change.source && [', which copies from ', h('strong', null, change.source)], change.replaces && [' and replaces ', h('strong', null, change.replaces)],
       change.newcomer && [' with ', h('strong', null, change.newcomer)], change.principal && asked(change.principal)),
       change.phase !== 'active' && badge(change.phase === 'stalled' ? 'stalled' : 'rolling back', change.phase === 'stalled' ? 'bad' : 'warning'),
       change.phaseLabel === 'blocked' && badge('blocked', 'warning'),

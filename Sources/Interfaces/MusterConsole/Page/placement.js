@@ -29,11 +29,11 @@ export function placement(name) {
       data = fresh;
     },
     render() {
-      if (data.groups === 0) return [heading(name, 'replicas'), h('p.empty', null, 'This cluster has no groups, so Muster places no replicas.')];
+      if (data.groups === 0) return [heading(name, false, 'replicas'), h('p.empty', null, 'This cluster has no groups, so Muster places no replicas.')];
       const most = Math.max(1, ...data.nodes.map(node => node.replicas));
       const nodes = data.nodes.toSorted((a, b) => names.compare(a.zone ?? '', b.zone ?? '') || names.compare(a.node, b.node));
       return [
-        heading(name, 'replicas'),
+        heading(name, false, 'replicas'),
         h('section.sheet', null, h('h2', null, data.replicas ? `${count(data.groups, 'group')}, ${count(data.replicas, 'replica')} each` : 'Replicas'),
           h('p', null, prose(data.sentence)), summary(data),
           data.notes.length > 0 && h('ul.notes', null, data.notes.map(text => h('li', null, prose(text)))), map(name, nodes)),

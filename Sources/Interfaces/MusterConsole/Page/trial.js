@@ -2,7 +2,7 @@
 import {h, prose} from './dom.js';
 import {get, Problem} from './api.js';
 import {findings} from './findings.js';
-import {badge, proof, refusal, view} from './parts.js';
+import {badge, isOfList, proof, refusal, view} from './parts.js';
 import {heading} from './cluster.js';
 
 const actions = {
@@ -12,7 +12,8 @@ const actions = {
   hold: ['Hold a node', ['node']], release: ['Release a node', ['node']], cancel: ['Cancel a removal or change', ['node']],
   extend: ['Postpone a removal', ['node']], retry: ['Retry a stalled change', ['node']], forget: ['Forget a node', ['node']],
 };
-const onlyForRaft = ['replace', 'promote', 'demote', 'transfer', 'drain'];
+const onlyForRaft = ['promote', 'demote', 'transfer'];
+const titlesInList = {drain: 'Take a node out of traffic', retry: 'Order a copy again'};
 /** The policies that each request can override: the flags of its command, from the description of the API. */
 let overrides = null;
 
@@ -36,7 +37,7 @@ export function trial(name, options, context) {
     isAbout: changed => changed.has(name),
     async load(signal) {
       overrides ??= await readOverrides(signal);
-      const [nodes, groups] = await Promise.all([get('nodes', {cluster: name}, signal), get('groups', {cluster: name}, signal)]);
+      const [clusters, nodes, groups] = await Promise.all([get('clusters', {cluster: name}, signal), get('nodes', {cluster: name}, signal), get('groups', {cluster: name}, signal)]);
       let outcome = null;
       if (options.node && (word !== 'transfer' || options.group)) {
         try {
@@ -46,25 +47,26 @@ export function trial(name, options, context) {
           outcome = error.result?.proofs ? error.result : {sentence: error.message, instead: error.advice, outcome: 'rejected', proofs: [], seen: [], events: []};
         }
       }
-      data = {nodes: nodes.nodes.map(node => node.node), groups: groups.groups.map(group => group.group), outcome, isList: nodes.nodes.some(node => 'synced' in node)};
+      data = {nodes: nodes.nodes.map(node => node.node), groups: groups.groups.map(group => group.group), outcome, isList: isOfList(clusters.clusters[0])};
     },
     render() {
       const select = (key, text, values, empty) => h('label', null, text, h('select', {'data-do': 'set', 'data-key': key, name: key},
         empty && h('option', {value: ''}, empty), values.map(([value, text]) => h('option', {value, selected: value === (key === 'do' ? word : options[key])}, text))));
       const needs = actions[word][1];
+      const title = key => (data.isList && titlesInList[key]) || actions[key][0];
       const pairs = list => list.map(each => [each, each]);
       return [
-        heading(name, 'try'),
+        heading(name, data.isList, 'try'),
         h('section.sheet', null, h('div.fields', null,
-          select('do', 'Change', Object.entries(actions).filter(([key]) => !data.isList || !onlyForRaft.includes(key)).map(([key, [text]]) => [key, text])),
+          select('do', 'Change', Object.keys(actions).filter(key => !data.isList || !onlyForRaft.includes(key)).map(key => [key, title(key)])),
           needs.includes('group') && select('group', 'Group', pairs(data.groups), 'choose …'),
           select('node', 'Node', pairs(data.nodes), 'choose …'),
-          needs.includes('with') && select('with', 'With', pairs(data.nodes), 'any suitable node'),
-          overrides[word].filter(({name}) => !data.isList || ['held', 'risk-protected'].includes(name)).map(({name, description}) => h('label.flag', null, h('input', {type: 'checkbox', 'data-do': 'flag', 'data-key': name, checked: options[name] === 'true'}), description)))),
+          needs.includes('with') && select('with', 'With', pairs(data.nodes), data.isList ? 'choose …' : 'any suitable node'),
+          overrides[word].filter(({name}) => !data.isList || ['held', 'risk-protected'].includes(name)).map(({name, description}) => h('label.flag', null, h('input', {type: 'checkbox', 'data-do': 'flag', 'data-key': name, checked: options[name] === 'true'}), data.isList && name === 'risk-protected' ? 'accept that data is lost' : description)))),
         data.outcome ? verdict(data.outcome) : h('p.empty', null, 'Choose a node to see the decision. No request is sent.'),
         findings(data.outcome?.findings ?? []),
         data.outcome?.outcome === 'possible' && context.server.allowsRequests && h('section.sheet', null, h('h2', null, 'Send the request'), h('div.fields', null,
-          h('label', null, 'Reason, for the journal', h('input', {id: 'reason', size: 40})), h('button.main', {'data-do': 'send'}, `${actions[word][0]}: ${options.node}`))),
+          h('label', null, 'Reason, for the journal', h('input', {id: 'reason', size: 40})), h('button.main', {'data-do': 'send'}, `${title(word)}: ${options.node}`))),
         sent && h('section.sheet', {role: 'status'}, h('p', {class: sent.isRefused ? 'refusal' : null}, sent.sentence)),
       ];
     },

@@ -41,7 +41,7 @@ struct ClusterWords {
             )
         case .proposals(let first, let others):
             Wording(
-                "proposed: \(Messages.asked(first.action))"
+                "proposed: \(Messages.asked(first.action, inList: context.state.hasMemberList))"
                     + (others > 0 ? ", and \(others) more" : ""),
                 [
                     "`\(CommandText("proposals", of: context.named))` lists the changes that wait for an approval\(Messages.preview(first, in: context.named))"

@@ -89,6 +89,51 @@ extension FindingCode {
                 action:
                     "A permit ends when the node is back or its owner has finished. `muster release NODE --cluster NAME` ends any hold."
             )
+        case .drained:
+            FindingGuide(
+                meaning:
+                    "Somebody has taken a node of a list out of traffic. A drain does not expire.",
+                risk: "the other members get its traffic",
+                action: "When the work is done, run `muster release NODE --cluster NAME`.")
+        case .nodeUnannounced:
+            FindingGuide(
+                meaning:
+                    "A process sends heartbeats to a list, but its `nodeUp` was lost, or another process has taken its name.",
+                risk: "the list does not know that process, its address and its data",
+                action:
+                    "Restart it, or publish its `nodeUp` again. Stop it if another process should have the name."
+            )
+        case .nodeDisplaced:
+            FindingGuide(
+                meaning:
+                    "Another node of a list has the address or the disk of a node that counts as up.",
+                risk: "the node gets no traffic, and is no source",
+                action:
+                    "Remove the node if it is gone. If both run, give each its own address and disk."
+            )
+        case .dataAway:
+            FindingGuide(
+                meaning:
+                    "A member of a list is away that may have the newest data, or that has the last confirmed data.",
+                risk: "the members that are up may lack data",
+                action:
+                    "Start that member. Muster keeps it until a person accepts the loss with the command in the finding."
+            )
+        case .dataUnconfirmed:
+            FindingGuide(
+                meaning:
+                    "A member of a list has restarted without saying whether it still has its data, or has copied from such a member.",
+                risk: "it is the last choice as a source",
+                action:
+                    "Let its `nodeUp` state `store` or `blank`, or run `muster adopt --identity-of NODE --cluster NAME`."
+            )
+        case .noReadyMember:
+            FindingGuide(
+                meaning: "A list has members that are up, but none of them is ready.",
+                risk: "services find no member to send traffic to",
+                action:
+                    "The finding has the reason of each member. End one of these causes, or start another node."
+            )
         case .paused:
             FindingGuide(
                 meaning: "Somebody has paused automation. Requests still work.",
@@ -105,7 +150,7 @@ extension FindingCode {
             FindingGuide(
                 meaning:
                     "Two processes or disks use the name of one node, for example after a machine "
-                    + "was cloned.",
+                    + "was cloned. In a list, the one that is still heard keeps the name.",
                 risk:
                     "two servers could vote under one name, so Muster does not count on this node",
                 action: "Stop the wrong agent and its server, and restart the right agent.")
@@ -127,7 +172,7 @@ extension FindingCode {
             FindingGuide(
                 meaning:
                     "A node has started with another disk, and its earlier disk has the only copy "
-                    + "of a queue or a stream.",
+                    + "of a queue or a stream. In a list, no member has the data.",
                 risk:
                     "that data exists only on the earlier disk, so keep that disk; Muster waits for your decision",
                 action: "Mount the earlier disk if it still exists. Otherwise give the data up by "
@@ -158,7 +203,7 @@ extension FindingCode {
             FindingGuide(
                 meaning:
                     "The agents of at least half of the members are silent. The machines may be "
-                    + "down, or only cut off from Muster's log.",
+                    + "down, or only cut off from Muster's log. In a list, more members are missing than up.",
                 risk: "Muster cannot see these nodes, and removes no node meanwhile",
                 action:
                     "Check the machines, and start their agents. If the agents run, their output "

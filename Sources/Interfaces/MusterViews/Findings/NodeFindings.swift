@@ -1,4 +1,5 @@
 internal import MusterFindings
+internal import MusterList
 package import MusterModel
 internal import MusterState
 
@@ -60,7 +61,7 @@ package struct NodeFindings {
     /// all agents, which cost far more to read than the state.
     package static func areLikely(in state: ClusterState) -> Bool {
         if !state.changes.isEmpty || !state.seats.all.isEmpty { return true }
-        if state.hasMemberList && state.nodes.hasValue({ $0.isCandidate }) { return true }
+        if state.nodes.hasValue({ $0.listing.node?.isUnusual == true }) { return true }
         return state.allNodes.contains { node in
             guard let known = state.nodes[node] else { return true }
             if state.tombstones[known.identity.store]?.reason == .external { return true }
@@ -72,5 +73,11 @@ package struct NodeFindings {
             let isWorkedOn = known.hold != nil || known.leaving || known.drained != nil
             return isDoubted || lacksData || isWorkedOn || !known.problems.isEmpty
         }
+    }
+}
+
+extension ListedNode {
+    fileprivate var isUnusual: Bool {
+        isCandidate || isMember && notReady != nil || isDataUnconfirmed || rival != nil
     }
 }

@@ -43,7 +43,7 @@ package struct Problem: Sendable {
     /// Nil: the log.
     package var cluster: ClusterID? { symptom.cluster }
     package var weight: Weight { symptom.severity <= .trouble ? .trouble : .notice }
-    /// Whether a group has no healthy majority.
+    /// Whether a group has no healthy majority, or a list no ready member.
     package var isLoss: Bool { symptom.isKnownLoss }
     /// What is the matter and what to do, on one line.
     package var sentence: String { wording.sentence }

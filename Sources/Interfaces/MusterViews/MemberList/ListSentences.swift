@@ -51,7 +51,8 @@ enum ListSentences {
         case .dataUnconfirmed: "nothing confirms that \(node) has the data"
         case .dataConfirmed: "the data of \(node) is confirmed"
         case .mayHaveNewestData: "\(node) may have writes that no running member has"
-        case .drained(let drain): "\(node) is drained by \(drain.label)"
+        case .drained(let drain):
+            "\(node) is drained by \(drain.label), and gets no traffic until it is released"
         case .drainEnded: "a drain of \(node) has ended"
         case .replacementRequested(let replacement):
             "\(node) is removed as soon as \(replacement.successor) is a member"
@@ -86,6 +87,7 @@ enum ListSentences {
         case .add(let node, .voter, _, _): "add \(node)"
         case .adopt(let node?): "adopt the data of \(node)"
         case .adopt(nil): "confirm the list of members"
+        case .drain(let node): "drain \(node)"
         default: Messages.asked(action)
         }
     }
@@ -117,10 +119,12 @@ enum ListSentences {
             "a name belongs to the process that is still heard; rule 10.13"
         case .displaced, .reinstated: "an address and a disk belong to one running node; rule 10.14"
         case .dataUnconfirmed:
-            "a restart without store and blank may have lost the data, which its copies then lack too; rule 10.16"
+            "a node that restarts and says nothing about its disk may have lost the data, which its copies then lack too; rule 10.16"
+        case .drained: "a drain does not expire, and outlasts a leave; rule 10.19"
+        case .replacementRequested: "the old member goes when the new one has the data; rule 10.20"
         case .mayHaveNewestData: "only a person gives up the member that has run last; rule 10.17"
-        case .restated, .saidReady, .saidUnready, .rivalGone, .dataConfirmed, .drained, .drainEnded,
-            .replacementRequested, .replacementEnded:
+        case .restated, .saidReady, .saidUnready, .rivalGone, .dataConfirmed, .drainEnded,
+            .replacementEnded:
             nil
         }
     }

@@ -1,4 +1,5 @@
 package import MusterJournal
+internal import MusterList
 package import MusterModel
 internal import MusterState
 internal import MusterWire
@@ -37,7 +38,8 @@ package struct ListStory {
             node.removal.map(words),
             node.staysByRequest ? "somebody has cancelled its removal" : nil,
         ]
-        return ([standing] + details.compactMap(\.self)).joined(separator: "; ")
+        let remarks = node.listing.node.map { StandingWords(node: $0).remarks } ?? []
+        return ([standing] + remarks + details.compactMap(\.self)).joined(separator: "; ")
     }
 
     func happenings(_ event: Event, _ narrator: Narrator) -> [Happening] {
@@ -46,7 +48,11 @@ package struct ListStory {
         case .request: return narrator.happenings(event)
         case .removal(.cancelled(_, .heard)): return [.says("the removal of \(name) is cancelled")]
         default:
-            let isNamed = if case .node(.held) = event { true } else { false }
+            let isNamed =
+                switch event {
+                case .node(.held), .list(.standing(_, .drained)): true
+                default: false
+                }
             let person =
                 narrator.decision.principal == nil || isNamed
                 ? "" : "; asked by \(narrator.person)\(narrator.givenReason)"

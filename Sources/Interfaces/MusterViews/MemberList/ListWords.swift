@@ -1,4 +1,5 @@
 internal import MusterFindings
+internal import MusterList
 internal import MusterModel
 
 /// The sentences for the symptoms of a list of members.
@@ -8,6 +9,8 @@ struct ListWords {
     private var nodes: [NodeID] { context.symptom.nodes }
     private var node: NodeID { nodes.first ?? Self.anyNode }
     private static let anyNode = NodeID(unchecked: "NODE")
+    private var listed: ListedNode? { context.state.nodes[node]?.listing.node }
+    private var standing: StandingWords? { listed.map(StandingWords.init) }
 
     func wording(_ condition: ListCondition) -> Wording {
         switch condition {
@@ -48,7 +51,8 @@ struct ListWords {
                 ])
         case .noData:
             ofCluster(
-                "no member has the data",
+                context.symptom.severity == .notice
+                    ? "the list is empty, so no member has the data" : "no member has the data",
                 risk: "no node gets a copy until you decide which data counts",
                 [
                     step(
@@ -58,12 +62,46 @@ struct ListWords {
         case .outage(let members):
             ofCluster(
                 "\(nodes.count) of \(members) members are not up: \(Messages.brief(nodes.map(\.text)))",
-                risk: "Muster removes none of them by itself meanwhile",
+                risk: (nodes.count == members ? "no member gets traffic, and " : "")
+                    + "Muster removes none of them by itself meanwhile",
                 [
-                    "start these nodes",
+                    startOfAbsentMembers,
                     step("for a node that is gone for good", .remove(node: Self.anyNode)),
                 ])
-        case .down(let removal):
+        case .noneReady: noneReady
+        case .dataAway(let unconfirmed): dataAway(unconfirmed)
+        case .dataUnconfirmed:
+            ofNode(
+                "the data of \(node) is unconfirmed: it, or the source of its copy, has restarted and said nothing about its disk",
+                risk:
+                    "\(node) is the last choice as a source, and no confirmed member is given up for it",
+                [
+                    "let its nodeUp name its disk, or say that it has data",
+                    step("if \(node) has the data", .adopt(node: node)),
+                ])
+        case .rivalRefused:
+            ofNode(
+                standing?.rival ?? "",
+                risk: "the other process gets no traffic, and takes the name when \(node) is gone",
+                ["stop the process that should not be \(node), or give it a name of its own"])
+        case .displaced:
+            ofNode(
+                standing?.displacement ?? "", risk: "\(node) gets no traffic, and is no source",
+                [
+                    "if both nodes run, give one of them an address and a disk of its own, and restart \(node)",
+                    step("if \(node) is gone for good", .remove(node: node)),
+                ])
+        case .drained(let drain):
+            ofNode(
+                "\(node) is drained by \(drain.label)",
+                risk: "it gets no traffic until it is released",
+                [Remedy("to end the drain, run", release(drain, of: node))])
+        case .down(let removal, isReplaced: true):
+            ofNode(
+                "\(node) has been replaced, is down" + outlook(removal),
+                risk: "none, because another member has taken its place",
+                [step("to remove it at once", .remove(node: node))])
+        case .down(let removal, isReplaced: false):
             ofNode(
                 "\(node) is down" + outlook(removal),
                 risk: "the cluster works with one member less",
@@ -89,7 +127,10 @@ struct ListWords {
         case .leaveBlocked(let refusal):
             ofNode(
                 "\(node) wants to leave, but \(refusal.sentence)", risk: "it stays a member",
-                refusal.code == .lastCopy ? ["keep \(node) running, and start another node"] : [])
+                [.lastCopy, .newestData].contains(refusal.code)
+                    ? [
+                        "keep \(node) running until another member has its data, and that data is confirmed"
+                    ] : [])
         case .joinRefused(let refusal): refusedJoin(refusal)
         case .copyFails(let failure):
             ofNode(
@@ -112,7 +153,79 @@ struct ListWords {
         }
     }
 
+    private var startOfAbsentMembers: Remedy {
+        let newest = nodes.filter {
+            context.state.nodes[$0]?.listing.node?.mayHaveNewestData == true
+        }
+        if newest.isEmpty || newest.count == nodes.count { return "start these nodes" }
+        return
+            "start these nodes, first \(Messages.brief(newest.map(\.text))), which may have the newest data"
+    }
+
+    private var noneReady: Wording {
+        let members = nodes.compactMap { context.state.nodes[$0]?.listing.node }
+        let reasons = members.map { "\($0.name) is \(StandingWords(node: $0).whyNotReady ?? "")" }
+        let drained = members.first { $0.notReady == .drained }
+        let releases = drained.map { node in
+            node.drains.all.map {
+                Remedy("to end a drain of \(node.name), run", release($0, of: node.name))
+            }
+        }
+        let isDataUp = members.contains { $0.isSynced && $0.liveness == .up }
+        return ofCluster(
+            (isDataUp ? "no member is ready: " : "no member with the data is up: ")
+                + Messages.brief(reasons),
+            risk: "services find no member to send traffic to",
+            (releases ?? []) + [
+                isDataUp
+                    ? "remove the cause on one member, or start another node"
+                    : "start a member that has the data"
+            ])
+    }
+
+    private func dataAway(_ unconfirmed: [NodeID]) -> Wording {
+        let loss = CommandText(.remove(node: node), overrides: [.protected], of: context.named)
+        let removal = Remedy("if \(node) is lost, run", loss).asLastResort
+        guard listed?.mayHaveNewestData != true, let other = unconfirmed.first else {
+            return ofNode(
+                "\(node) may have the newest data, because it has run after the members that are up now",
+                risk:
+                    "these members may serve older data; Muster keeps \(node), and does not overwrite it",
+                ["start \(node)", removal])
+        }
+        return ofNode(
+            "\(node) has the last confirmed data, and is no source now; nothing confirms the data of "
+                + Messages.brief(unconfirmed.map(\.text)),
+            risk: "the members that are up may have lost the data; Muster keeps \(node)",
+            ["start \(node)", step("if \(other) has the data", .adopt(node: other)), removal])
+    }
+
+    /// Beside other claims, a plain release could end one of those.
+    private func release(_ drain: Claim, of name: NodeID) -> CommandText {
+        let known = context.state.nodes[name]?.listing.node
+        let isAlone = known?.drains.all.count == 1 && known?.holds.all.isEmpty == true
+        return isAlone && drain.name == nil
+            ? CommandText(.release(node: name), of: context.named)
+            : CommandText(ending: .hold(name, drain), of: context.named)
+    }
+
+    /// Rule 10.1: the log may have been lost, or the node may use the wrong one.
+    private func earlierList(founded: Timestamp) -> Wording {
+        ofNode(
+            "\(node) has the data of an earlier list, founded at \(Messages.moment(founded)), which this log does not have",
+            risk: "the list has no member until you decide which data counts",
+            [
+                "if \(node) uses the wrong log, correct that; if the log was lost, restore its backup",
+                step("otherwise, if \(node) has the best data", .adopt(node: node)),
+            ])
+    }
+
     private func refusedJoin(_ refusal: Refusal) -> Wording {
+        if refusal.code == .ownData, context.state.memberList?.origin == nil,
+            let founded = listed?.profile.founded
+        {
+            return earlierList(founded: founded)
+        }
         let addition = Request.Action.add(node: node, role: .voter, groups: .all, wipe: nil)
         let steps =
             if refusal.code == .otherKind {

@@ -1,5 +1,6 @@
 package import MusterCommandLine
 package import MusterJournal
+package import MusterList
 package import MusterLog
 package import MusterModel
 package import MusterWire
@@ -63,6 +64,14 @@ extension Timestamp: ResultConvertible {
     package var resultValue: ResultValue? { .time(milliseconds) }
 }
 
+extension Labels: ResultConvertible {
+    package static var resultDescription: ResultDescription { .init(shape: .any) }
+
+    package var resultValue: ResultValue? {
+        .object(all.map { .init(name: $0.key, value: .text($0.value)) })
+    }
+}
+
 // MARK: Counts
 
 extension ResultConvertible where Self: BinaryInteger {
@@ -102,6 +111,7 @@ extension NodeID: ResultConvertible {}
 extension GroupID: ResultConvertible {}
 extension RequestID: ResultConvertible {}
 extension Principal: ResultConvertible {}
+extension ProcessName: ResultConvertible {}
 extension Hash: ResultConvertible {}
 extension Identifier: ResultConvertible {}
 extension CommandID: ResultConvertible {}
@@ -120,6 +130,7 @@ extension ResultConvertible where Self: RawRepresentable<String> & CaseIterable 
 extension Membership: ResultConvertible {}
 extension NodeState.Liveness: ResultConvertible {}
 extension NodeProblem.Code: ResultConvertible {}
+extension NotReady: ResultConvertible {}
 extension Role: ResultConvertible {}
 extension MemberRole: ResultConvertible {}
 extension ServerState: ResultConvertible {}

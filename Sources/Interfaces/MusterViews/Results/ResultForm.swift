@@ -73,7 +73,10 @@ package struct ResultForm<Source>: Sendable {
             case .lines: own = [.lines(path)]
             case .facts(let title): own = member.inner.sections(at: path, title)
             case .table(let title, let empty, let hidden):
-                let columns = member.inner.tableColumns.filter { !hidden.contains($0.path) }
+                var columns = member.inner.tableColumns.filter { !hidden.contains($0.path) }
+                for index in columns.indices where member.column.excludedBy != nil {
+                    columns[index].excludedBy = member.column.excludedBy
+                }
                 own = [.table(title: title, rows: path, columns: columns, empty: empty)]
             }
             sections += (facts.isEmpty ? [] : [.facts(facts)]) + own
@@ -90,6 +93,13 @@ extension ResultForm.Member {
     package var unlessAllLackIt: Self {
         var member = self
         member.column.needsValue = true
+        return member
+    }
+
+    /// The same member, which people do not see in a row or on a page that has the other one.
+    package func unless(_ other: ResultPath) -> Self {
+        var member = self
+        member.column.excludedBy = other
         return member
     }
 
@@ -182,6 +192,7 @@ package struct ResultDescription: Sendable {
                     columns.map { column in
                         var column = column
                         column.path = path + column.path
+                        column.excludedBy = column.excludedBy.map { path + $0 }
                         return column
                     }, heading: heading)
             case .table(let title, let rows, let columns, let empty):

@@ -1,6 +1,7 @@
 internal import MusterCommandLine
 package import MusterCore
 internal import MusterFindings
+internal import MusterList
 package import MusterModel
 internal import MusterState
 
@@ -23,7 +24,10 @@ extension Messages {
     /// The claims that a refused request may have meant, each with the command that ends it.
     private static func releasesByID(_ refusal: Refusal, _ state: ClusterState) -> String? {
         guard [.wrongPermit, .nameTaken, .unclearClaim].contains(refusal.code) else { return nil }
-        let lines = state.claims(on: refusal.nodes.first).prefix(8).map { live in
+        let drains = refusal.nodes.prefix(1).flatMap { node in
+            (state.nodes[node]?.listing.node?.drains.all ?? []).map { LiveClaim.hold(node, $0) }
+        }
+        let lines = (state.claims(on: refusal.nodes.first) + drains).prefix(8).map { live in
             "`\(CommandText(ending: live, of: state.id))` ends the claim of \(live.claim.label)"
         }
         return lines.isEmpty ? nil : "once that work is over, " + lines.joined(separator: ", and ")
@@ -117,9 +121,12 @@ extension Messages {
     ///
     /// - Parameter advice: the requests that help.
     package static func firstStep(
-        _ action: Request.Action, _ refusal: Refusal?, _ advice: [Advice]
+        _ action: Request.Action, _ refusal: Refusal?, _ advice: [Advice], inList: Bool = false
     ) -> String? {
         switch (action, refusal?.code) {
+        case (.add, .unknownNode) where inList, (.add, .nodeDown) where inList,
+            (.replace, .nodeDown) where inList:
+            "first start \(refusal?.nodes.first?.text ?? "the node"), or publish that it is up"
         case (.add, .unknownNode):
             "first start the agent of the node, or publish that the node is up"
         case (.add, .nodeDown), (.replace, .nodeDown):

@@ -7,6 +7,12 @@ extension Messages {
     /// The event as a sentence, without regard to the policy.
     package static func sentence(_ event: Event) -> String { sentence(event, nil) }
 
+    /// The same for an event of this decision, which may show the kind of its cluster.
+    static func sentence(_ event: Event, of decision: Decision) -> String {
+        guard case .proposal(let proposal) = event else { return sentence(event) }
+        return sentence(proposal, inList: decision.isOfList)
+    }
+
     /// - Parameter policy: the policy at that time; nil if it is not known.
     package static func sentence(_ event: Event, _ policy: Policy?) -> String {
         switch event {
@@ -14,7 +20,7 @@ extension Messages {
         case .node(let event): sentence(event)
         case .group(let event): sentence(event)
         case .request(let event): sentence(event)
-        case .proposal(let event): sentence(event)
+        case .proposal(let event): sentence(event, inList: policy?.membership == .events)
         case .removal(let event): sentence(event, policy)
         case .change(let event): event.legacyDescription?.sentence ?? sentence(event)
         case .seats(let event): sentence(event)
@@ -192,12 +198,12 @@ extension Messages {
         }
     }
 
-    private static func sentence(_ event: ProposalEvent) -> String {
+    private static func sentence(_ event: ProposalEvent, inList: Bool) -> String {
         switch event {
         case .withheld(_, _, let action, let refusal, _):
-            "Muster does not \(asked(action)): \(sentence(refusal))"
+            "Muster does not \(asked(action, inList: inList)): \(sentence(refusal))"
         case .proposed(_, _, let action, _):
-            "proposed: \(asked(action)); it waits for an approval"
+            "proposed: \(asked(action, inList: inList)); it waits for an approval"
         case .ended(.placement, _, let why):
             "the proposed moves were " + (why.map { "withdrawn: \(sentence($0))" } ?? "approved")
         case .ended(let rule, let node, nil):

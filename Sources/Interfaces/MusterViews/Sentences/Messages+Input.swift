@@ -80,6 +80,11 @@ extension Messages {
         }
     }
 
+    /// The same for either kind of cluster.
+    package static func asked(_ action: Request.Action, inList: Bool) -> String {
+        inList ? ListSentences.asked(action) : asked(action)
+    }
+
     /// The same for a whole request, which may be about a permit.
     static func asked(in request: Request) -> String {
         guard case .extend(let node, let by) = request.action, request.permit != nil else {

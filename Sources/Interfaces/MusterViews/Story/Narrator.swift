@@ -103,7 +103,8 @@ struct Narrator {
         switch event {
         case .rejected(let id, let refusal, _):
             let request = scope.waitingRequests[id] ?? scope.request(behind: decision)
-            let wish = request.map { " to " + Messages.asked($0.action) } ?? ""
+            let wish =
+                request.map { " to " + Messages.asked($0.action, inList: decision.isOfList) } ?? ""
             let refused = "the request of \(person)\(wish) was refused"
             if case .replace(let node, let successor)? = request?.action, node == successor,
                 refusal.code == .alreadyMember

@@ -44,7 +44,9 @@ package struct CauseView {
                 author?.origin ?? incoming?.event.authenticated.map { "authenticated as \($0)" }
             kind = position.partition.topic == .requests ? .request : .fact
             node = incoming.flatMap { Self.node(of: $0.message) }
-            sentence = (incoming.map { Self.words($0.message) } ?? "an input") + " (\(position))"
+            sentence =
+                (incoming.map { Self.words($0.message, inList: decision.isOfList) } ?? "an input")
+                + " (\(position))"
         }
     }
 
@@ -93,11 +95,12 @@ package struct CauseView {
         return message.node
     }
 
-    private static func words(_ message: InputMessage) -> String {
+    private static func words(_ message: InputMessage, inList: Bool) -> String {
         switch message.content {
         case .request(let request):
             let reason = request.reason.isEmpty ? "" : ", \"\(request.reason)\""
-            return "\(request.principal.text) requests: \(Messages.asked(request.action))\(reason)"
+            let wish = Messages.asked(request.action, inList: inList)
+            return "\(request.principal.text) requests: \(wish)\(reason)"
         case .heartbeat(let heartbeat): return "a heartbeat of \(heartbeat.identity.node.text)"
         case .report(let report): return "a report of \(report.observer.node.text)"
         case .fact(let fact): return Messages.sentence(fact)

@@ -1,6 +1,7 @@
 package import MusterCommandLine
 internal import MusterCore
 internal import MusterFindings
+internal import MusterList
 package import MusterModel
 internal import MusterState
 
@@ -25,24 +26,29 @@ package struct ClusterView: ResultObject {
             labels: Mode.labels, minor: 4
         ) {
             $0.state.mode
-        },
+        }.onlyForRaft,
         .init("nodes", "number of known nodes") { $0.state.allNodes.count },
         .init("members", "number of members") { view in
             view.state.allNodes.count { view.state.isMember($0) }
         },
-        .init("up", "number of nodes that are up", title: "agents up") { $0.state.agentsUpCount },
+        .init("up", "number of nodes that are up", title: "agents up") { $0.state.agentsUpCount }
+            .onlyForRaft,
         .init("serversDown", "number of nodes that are up without their server; absent: none") {
             $0.state.reportedServersDownCount
-        },
+        }.onlyForRaft,
         .init("gone", "number of removed nodes that are not up", .wide) { view in
             view.state.nodes.count {
                 !$0.value.countsAsUp && view.state.membership(of: $0.key) == .removed
             }
         },
-        .init("listVersion", "the version of the list of members; absent in a Raft cluster") {
-            $0.state.hasMemberList ? $0.state.membershipVersion : nil
+        .init("ready", "number of members that may get traffic; absent in a Raft cluster") { view in
+            view.state.listedNodeCount { $0.notReady == nil }
         }.unlessAllLackIt,
-        .init("groups", "number of groups", minor: 1) { $0.state.groups.count },
+        .init("synced", "number of members with the data; absent in a Raft cluster") { view in
+            view.state.listedNodeCount { $0.isSynced }
+        }.unlessAllLackIt,
+        .listVersion(.shown) { $0.state.listVersion },
+        .init("groups", "number of groups", minor: 1) { $0.state.groups.count }.onlyForRaft,
         .init("changes", "number of changes in progress") {
             $0.state.allChangeViews.count + $0.state.openCopies.count
         },
@@ -53,11 +59,12 @@ package struct ClusterView: ResultObject {
             "membershipVersion", "a counter of the changes of members, roles, sizes and policy",
             .wide,
             title: "version"
-        ) { $0.state.membershipVersion },
+        ) { $0.state.membershipVersion }.onlyForRaft,
         .init("seq", "the number of the newest decision", minor: 3) { $0.state.head.sequence },
         .init("at", "the time of that decision", title: "decided", minor: 2) { $0.state.at },
         .init("hash", "the hash of that decision's record", .wide) { $0.state.head.hash },
-        .init("engine", "the cluster id of the engine", .wide) { $0.state.engine?.cluster },
+        .init("engine", "the cluster id of the engine", .wide) { $0.state.engine?.cluster }
+            .onlyForRaft,
         .init("pausedUntil", "the end of the pause of automation", .wide) {
             $0.state.pause?.until
         },
@@ -99,7 +106,7 @@ extension NodeState {
 package struct ClusterHealth: ResultObject {
     /// From the worst to the best.
     package enum Word: String, CaseIterable, ResultConvertible {
-        /// A group has no healthy majority.
+        /// A group has no healthy majority, or a list has no ready member.
         case lost
         /// Nobody is heard who could tell whether a group works.
         case unknown
@@ -156,10 +163,12 @@ package struct ClusterHealth: ResultObject {
                 "activity", "whether Muster acts or only observes, for people", title: "muster",
                 minor: 1
             ) { $0.activity }, at: 3)
-        members[1] = .init(
-            "mode", "standalone: the cluster has no policy, so Muster issues no commands", .wide,
-            labels: ClusterView.Mode.labels
-        ) { $0.state.mode }
+        members[1] =
+            .init(
+                "mode", "standalone: the cluster has no policy, so Muster issues no commands",
+                .wide,
+                labels: ClusterView.Mode.labels
+            ) { $0.state.mode }.onlyForRaft
         members = members.flatMap { member -> [ResultForm<ClusterHealth>.Member] in
             switch member.name {
             case "up": agentMembers
@@ -172,10 +181,11 @@ package struct ClusterHealth: ResultObject {
                 .init("frozen", "the reason why no node is removed at the moment", .wide) {
                     $0.state.refusalIfRemovalsAreSuspended.map(Messages.sentence)
                 },
-                .init("degraded", "the groups with too few voters", .wide) { $0.degraded },
+                .init("degraded", "the groups with too few voters", .wide) { $0.degraded }
+                    .onlyForRaft,
                 .init("stalled", "the nodes with a stalled change", .wide) {
                     $0.state.changes.filter { $0.value.isStalled }.map(\.key)
-                },
+                }.onlyForRaft,
                 .init("automation", "the mode of automation: observe, propose or act", .wide) {
                     automation($0.state.policy)
                 },
@@ -188,7 +198,7 @@ package struct ClusterHealth: ResultObject {
             health -> Int? in
             health.isUnknown && !health.isManaged || health.isLate
                 ? nil : health.state.agentsUpCount
-        },
+        }.onlyForRaft,
         .init(
             "workingLabel",
             "how many of the nodes that were not removed work, for people; absent: no manager records that",
@@ -204,7 +214,7 @@ package struct ClusterHealth: ResultObject {
             "serversMissing",
             "number of servers that are down, also those without a running agent; absent: none is known",
             title: "servers down"
-        ) { $0.missingServerCount },
+        ) { $0.missingServerCount }.onlyForRaft,
     ]
 
     private var missingServerCount: Int? {
@@ -240,7 +250,7 @@ package struct ClusterHealth: ResultObject {
         guard isManaged else { return "no manager" }
         guard let policy = state.policy else { return "observes (no policy)" }
         if problems.contains(where: { $0.symptom.code == .paused }) { return "paused" }
-        let rules = Rule.allCases.filter { $0 != .placement || policy.replicas > 0 }
+        let rules = Self.rules(of: policy).filter { $0 != .placement || policy.replicas > 0 }
         let idle = rules.filter { policy.mode($0) != .act }
         if idle.isEmpty { return "acts" }
         if idle.count < rules.count {
@@ -252,8 +262,13 @@ package struct ClusterHealth: ResultObject {
 
     private static func automation(_ policy: Policy?) -> String {
         guard let policy else { return "none: no policy" }
-        let modes = Rule.allCases.map { policy.mode($0).rawValue }
+        let rules = rules(of: policy)
+        let modes = rules.map { policy.mode($0).rawValue }
         if Set(modes).count == 1 { return modes[0] }
-        return zip(Rule.allCases, modes).map { "\($0.rawValue) \($1)" }.joined(separator: ", ")
+        return zip(rules, modes).map { "\($0.rawValue) \($1)" }.joined(separator: ", ")
+    }
+
+    private static func rules(of policy: Policy) -> [Rule] {
+        Rule.allCases.filter { PolicyMembers.counts($0.rawValue, in: policy) }
     }
 }

@@ -78,7 +78,9 @@ package struct LogRow: ResultObject {
             width: 8
         ) { $0.author?.shortName ?? $0.principal?.text },
         .init("sentence", "the description of the event", title: "description") { row in
-            row.transition?.sentence ?? row.event.map(Messages.sentence) ?? row.cause.sentence
+            row.transition?.sentence ?? row.event.map {
+                Messages.sentence($0, of: row.entry.decision)
+            } ?? row.cause.sentence
         },
         .init("refusal", "the code of the reason in the description; absent: none", .wide) {
             $0.event?.obstacle?.code

@@ -2,6 +2,7 @@ package import MusterCommandLine
 internal import MusterCore
 internal import MusterFindings
 internal import MusterJournal
+internal import MusterList
 package import MusterModel
 package import MusterState
 internal import MusterVerdicts
@@ -92,11 +93,17 @@ package struct NodeView: ResultObject {
         return (statusLabel, ifHeard(record.livenessSince))
     }
 
+    /// Nil in a Raft cluster.
+    private var listed: ListedNode? { node.listing.node }
+
     private func ifHeard<Value>(_ value: Value) -> Value? {
         node.liveness == .unknown ? nil : value
     }
 
-    package static let form = ResultForm<NodeView>([
+    package static let form = ResultForm<NodeView>(
+        membersOfStatus + membersOfList + membersOfDetails)
+
+    private static let membersOfStatus: [ResultForm<NodeView>.Member] = [
         .init("cluster", "the cluster's name", .wide) { $0.record.cluster },
         .init("node", "the node's name") { $0.record.node },
         .init(
@@ -134,6 +141,10 @@ package struct NodeView: ResultObject {
         ) {
             $0.state.hasMemberList && $0.record.role == .voter ? nil : $0.record.role
         }.unlessAllLackIt,
+    ]
+
+    private static let membersOfList: [ResultForm<NodeView>.Member] = [
+        .listVersion { $0.state.listVersion },
         .init(
             "memberSince", "the version of the list of members that has added the node",
             title: "added in"
@@ -141,10 +152,41 @@ package struct NodeView: ResultObject {
         .init("synced", "whether the node is in a list of members, and has the data", .wide) {
             $0.record.isSynced
         }.unlessAllLackIt,
+        .init("ready", "whether that list lets the node get traffic", .hidden) { view in
+            view.listed.map { $0.notReady == nil }
+        },
+        .init("notReady", "why it does not; absent if the node is ready", .hidden) {
+            $0.listed?.notReady
+        },
+        .init("readyLabel", "both for people", title: "ready", tones: ["yes": .good]) { view in
+            view.listed.map { StandingWords(node: $0).readiness }
+        }.unlessAllLackIt,
+        .init(
+            "watched",
+            "whether that list expects heartbeats; otherwise only an event makes the node down",
+            labels: ["no": "by nobody", "yes": "by heartbeats"], minor: 1
+        ) { view in
+            view.state.memberList?.policy.flatMap { view.listed?.isWatched(under: $0) }
+        }.unlessAllLackIt,
+        .init("addressLabel", "its address in that list, for people", title: "address") { view in
+            view.listed.map(\.profile.address)
+        }.unlessAllLackIt,
+        .init("labels", "its labels in that list, as an object of texts") {
+            $0.listed?.profile.labels
+        }.unlessAllLackIt,
+        .init("process", "the name that it has given its process in that list", .wide) {
+            $0.listed?.profile.mark.process
+        }.unlessAllLackIt,
+        .init("rival", "another process that waits for its name in that list", .hidden) { view in
+            view.listed?.rival.map { RivalView($0.mark, isRefused: $0.isRefused) }
+        },
         .init(
             "source", "the member of that list from which the node copies the data",
             title: "copies from"
         ) { $0.node.listing.source }.unlessAllLackIt,
+    ]
+
+    private static let membersOfDetails: [ResultForm<NodeView>.Member] = [
         .init(
             "standing",
             "the groups of the node; * marks a leader, and a role is added if it is not voter",
@@ -155,7 +197,7 @@ package struct NodeView: ResultObject {
         },
         .init("groupConditions", "the same; * marks only a leader that works", title: "groups") {
             $0.groupConditions
-        },
+        }.onlyForRaft,
         .init("groups", "the groups of the node, by name", .hidden) { $0.groups },
         .init("finding", "the code of the worst finding whose cause lies on the node") {
             $0.findings.first?.cause.code
@@ -163,7 +205,7 @@ package struct NodeView: ResultObject {
         .init(
             "problem", "the most important problem that its agent reports",
             tones: NodeProblem.tones, labels: ["other": "remark"], minor: 4
-        ) { $0.record.problems.present.first?.code },
+        ) { $0.record.problems.present.first?.code }.onlyForRaft,
         .init("problems", "the problems that its agent reports", .hidden) { $0.record.problems },
         .init("removal", "the state of the pending removal; absent: none", .hidden) {
             $0.removal?.phase.stage
@@ -201,11 +243,13 @@ package struct NodeView: ResultObject {
         },
         .init("boot", "the identity of the node's process", .wide, title: "process") {
             $0.state.hasMemberList ? nil : $0.ifHeard($0.node.boot)
-        },
-        .init("address", "the address of the node", .wide) { $0.record.address.unlessEmpty },
+        }.onlyForRaft,
+        .init("address", "the address of the node", .wide) { $0.record.address.unlessEmpty }
+            .onlyForRaft,
         .init("zone", "the failure domain of the node", .wide) { $0.record.zone.unlessEmpty },
         .init("started", "the time of the last start", .wide) { $0.ifHeard($0.node.started) },
-        .init("returned", "the time of the return after a silence", .wide) { $0.node.returned },
+        .init("returned", "the time of the return after a silence", .wide) { $0.node.returned }
+            .onlyForRaft,
         .init("heldUntil", "the end of the hold", .wide) { $0.node.hold?.until },
         .init(
             "flapScore",
@@ -213,15 +257,21 @@ package struct NodeView: ResultObject {
             .wide
         ) {
             $0.node.flaps.points(at: $0.state.at)
-        },
+        }.onlyForRaft,
         .init(
             "damped", "whether the node has gone down and returned too often", .wide,
             title: "unstable", tones: ["yes": .warning]
         ) {
             $0.node.flaps.isFlapping(at: $0.state.at)
-        },
+        }.onlyForRaft,
         .init("seq", "the newest decision of the cluster", .wide) { $0.record.sequence },
-    ])
+        .init(
+            "drains", "what keeps it out of traffic in a list of members, until `release`",
+            .table("drains")
+        ) {
+            $0.listed?.drains.all.map(DrainView.init)
+        },
+    ]
 }
 
 extension NodeState {

@@ -2,6 +2,18 @@ package import MusterModel
 
 /// A policy's members by name, as text.
 package enum PolicyMembers {
+    /// The members that a list of members keeps. It ignores the others.
+    package static let ofList: Set = [
+        "membership", "liveness", "sync", "join", "removal", "replacement", "joinPolicy", "listed",
+        "concurrentSyncsMax", "concurrentSyncsPerSourceMax", "attemptsMax", "heartbeatInterval",
+        "lease", "removalDelay", "copyLimit", "backoffMin", "backoffMax", "stallRetry",
+    ]
+
+    /// Whether the member has an effect in a cluster with this policy.
+    static func counts(_ name: String, in policy: Policy) -> Bool {
+        policy.membership == .raft || ofList.contains(name)
+    }
+
     /// In the order in which a policy has them.
     package static func all(of policy: Policy) -> [(name: String, value: String)] {
         Policy.members.map { ("\($0.name)", text($0.value(in: policy))) }

@@ -53,6 +53,7 @@ package struct RemovalView: ResultObject {
     }
 
     private let cluster: ClusterID
+    private var listVersion: MembershipVersion?
     let node: NodeID
     private let cause: Change.Reason
     package let phase: Phase
@@ -123,6 +124,7 @@ extension RemovalView {
         } else {
             return nil
         }
+        listVersion = state.listVersion
     }
 
     /// The shortest time for which a leader of the node's groups has had no contact with it; nil if
@@ -153,6 +155,7 @@ extension RemovalView {
 
     package static let form = ResultForm<RemovalView>([
         .init("cluster", "the cluster's name", .wide) { $0.cluster },
+        .listVersion { $0.listVersion },
         .init("node", "the node to remove") { $0.node },
         .init("cause", "the reason of the removal") { $0.cause },
         .init(
@@ -174,7 +177,7 @@ extension RemovalView {
         .init("left", "the time until the deadline") { $0.left },
         .init("unreached", "time since the last contact of a leader with the node", minor: 1) {
             $0.unreached
-        },
+        }.onlyForRaft,
         .init("blocked", "the recorded obstacle of the removal", .hidden) { $0.blocked },
         .init("obstacle", "what blocks the removal, for people", title: "blocked by") {
             $0.obstacleSentence
@@ -182,11 +185,13 @@ extension RemovalView {
         .init("finding", "the code of the finding that explains the obstacle") {
             $0.obstacle?.finding
         },
-        .init("retry", "the next attempt of a stalled removal", title: "next attempt") { $0.retry },
+        .init("retry", "the next attempt of a stalled removal", title: "next attempt") { $0.retry }
+            .onlyForRaft,
         .init("proposal", "the number of the proposal, for `approve`", .wide) {
             $0.proposal
         },
-        .init("store", "the identity of the node's disk", .wide, title: "disk") { $0.store },
+        .init("store", "the identity of the node's disk", .wide, title: "disk") { $0.store }
+            .onlyForRaft,
     ])
 }
 

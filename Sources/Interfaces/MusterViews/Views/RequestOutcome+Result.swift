@@ -20,10 +20,14 @@ extension RequestOutcome {
         }
     }
 
-    package var sentence: String {
-        let what =
-            policy?.membership == .events
+    /// What the request asks for.
+    package var wish: String {
+        policy?.membership == .events
             ? ListSentences.asked(request.action) : Messages.asked(in: request)
+    }
+
+    package var sentence: String {
+        let what = wish
         let why = refusal.map { " (\($0.code.rawValue)): \($0.sentence)" } ?? ""
         return switch word {
         case .possible: "\(what): possible\(already); nothing was changed"
@@ -53,7 +57,7 @@ extension RequestOutcome {
 
     /// The settings of Raft that the request has given to a list.
     private var ignored: [String] {
-        guard refusal == nil, let policy, policy.membership == .events,
+        guard word == .completed, let policy, policy.membership == .events,
             case .configure(let patch) = request.action, !isDry
         else { return [] }
         return PolicyMembers.changes(from: policy, to: patch.applied(to: policy)).map {
@@ -163,7 +167,8 @@ extension RequestOutcome {
         let first =
             isDry && awaited != nil
             ? outlook
-            : Messages.firstStep(request.action, refusal, advice)
+            : Messages.firstStep(
+                request.action, refusal, advice, inList: policy?.membership == .events)
         return ((first ?? "") + help).trimmingPrefix("; ").description.unlessEmpty
     }
 
@@ -183,11 +188,15 @@ extension RequestOutcome {
                 return [PermitWords(of: node).forecast(grant)]
             }
             guard case .cluster(.policyConfigured(let new)) = event else {
+                if case .proposal = event { return [Messages.sentence(event, policy)] }
                 return [Messages.sentence(event)]
             }
             let isNewList = policyBefore == nil && new.membership == .events
-            let defaults =
-                isNewList ? PolicyPatch.choosingMemberList.applied(to: Policy()) : Policy()
+            var defaults = Policy()
+            if isNewList {
+                defaults = PolicyPatch.choosingMemberList.applied(to: defaults)
+                defaults.liveness = .auto
+            }
             let changes = PolicyMembers.changes(from: policyBefore ?? defaults, to: new)
             let was = policyBefore == nil ? "by default" : "was"
             return [isDry ? "the policy would be set" : Messages.sentence(event)]

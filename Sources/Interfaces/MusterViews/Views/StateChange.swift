@@ -1,3 +1,4 @@
+internal import MusterList
 package import MusterModel
 internal import MusterState
 internal import MusterWire
@@ -17,7 +18,7 @@ package struct StateChange: ResultObject {
 
     /// The differences, in the order of the new state. Deleted objects come last.
     ///
-    /// - Parameter isBrief: whether only membership, status, leaders and members are compared.
+    /// - Parameter isBrief: whether only what `watch` reports is compared.
     package static func all(
         from before: ClusterState?, to after: ClusterState, isBrief: Bool
     ) -> [StateChange] {
@@ -67,13 +68,14 @@ private struct StateProperties {
 
     init(_ state: ClusterState, isBrief: Bool) {
         let name = state.id.text
-        add(.cluster, name, "mode", state.mode.rawValue)
+        add(.cluster, name, "mode", state.hasMemberList ? nil : state.mode.rawValue)
         add(.cluster, name, "freeze", state.freeze.map { _ in "frozen" })
         add(.cluster, name, "sight", state.blind.map { Messages.words($0.why) })
         add(.cluster, name, "pause", state.pause.map(Self.text))
         if !isBrief {
             add(.cluster, name, "engine", state.engine?.cluster)
-            for member in state.policy.map(PolicyMembers.written) ?? [] {
+            for member in state.policy.map(PolicyMembers.written) ?? []
+            where PolicyMembers.counts(member.name, in: state.policy ?? Policy()) {
                 add(.policy, member.name, "value", member.value)
             }
         }
@@ -87,7 +89,7 @@ private struct StateProperties {
             let withheld = proposal.withheld.map { ", not done: \($0.sentenceWithCode)" } ?? ""
             add(
                 .proposal, "\(proposal.id)", proposal.rule.rawValue,
-                Messages.asked(proposal.action) + withheld)
+                Messages.asked(proposal.action, inList: state.hasMemberList) + withheld)
         }
         for (store, tombstone) in state.tombstones {
             add(
@@ -109,11 +111,13 @@ private struct StateProperties {
         let (node, record, name) = (view.node, view.record, view.record.node.text)
         add(.node, name, "membership", record.membership.rawValue)
         add(.node, name, "status", record.liveness.rawValue)
-        add(.node, name, "start", record.start.description)
-        if let isSynced = record.isSynced { add(.node, name, "synced", isSynced ? "yes" : "no") }
-        if isBrief {
+        if let listed = node.listing.node {
+            add(listed, isBrief: isBrief)
+        } else if isBrief {
+            add(.node, name, "start", record.start.description)
             add(.node, name, "groups", Messages.standing(record).joined(separator: " "))
         } else {
+            add(.node, name, "start", record.start.description)
             add(.node, name, "role", record.role.rawValue)
             add(.node, name, "store", "\(record.store)")
             add(.node, name, "boot", "\(node.boot)")
@@ -121,7 +125,6 @@ private struct StateProperties {
             add(.node, name, "zone", record.zone)
             add(.node, name, "stop", node.stopAnnounced ? "announced" : nil)
             add(.node, name, "leave", node.leaving ? "asked for" : nil)
-            add(.node, name, "refused", record.refusal.map(\.sentenceWithCode))
             for entry in record.groups {
                 let group = entry.group.text
                 add(.node, name, "in \(group)", entry.role?.rawValue)
@@ -132,10 +135,30 @@ private struct StateProperties {
             add(.node, name, "flap score", node.flaps.points == 0 ? nil : "\(node.flaps.points)")
             add(.node, name, "damped", node.flaps.isFlapping ? "yes" : nil)
         }
+        if !isBrief { add(.node, name, "refused", record.refusal.map(\.sentenceWithCode)) }
         add(.node, name, "hold", node.hold.map(Self.text))
         add(.node, name, "conflict", node.conflict.map(\.sentenceWithCode))
         add(.node, name, "removal", record.removalDue.map(Messages.moment))
         add(.node, name, "held back", node.removal?.blocked.map(\.sentenceWithCode))
+    }
+
+    private mutating func add(_ node: ListedNode, isBrief: Bool) {
+        let (name, profile) = (node.name.text, node.profile)
+        add(.node, name, "start", profile.mark.start?.description)
+        add(.node, name, "synced", node.isSynced ? "yes" : "no")
+        add(.node, name, "address", profile.address)
+        add(.node, name, "labels", profile.labels.texts.joined(separator: " "))
+        add(.node, name, "ready", StandingWords(node: node).readiness)
+        add(.node, name, "rival", StandingWords(node: node).rival)
+        if isBrief { return }
+        add(.node, name, "role", profile.role == .voter ? nil : profile.role.rawValue)
+        add(.node, name, "store", profile.store?.description)
+        add(.node, name, "process", profile.mark.process?.text)
+        add(.node, name, "zone", profile.zone)
+        add(.node, name, "leave", node.isLeaving ? "asked for" : nil)
+        add(.node, name, "copies from", node.copy?.order.source.text)
+        add(.node, name, "data", StandingWords(node: node).data)
+        add(.node, name, "drain", node.drains.all.map(\.label).joined(separator: ", "))
     }
 
     private mutating func add(_ name: String, _ group: GroupState, isBrief: Bool) {

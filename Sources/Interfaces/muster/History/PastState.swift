@@ -49,6 +49,7 @@ private struct PastCluster: ResultObject {
         .init("seq", "the number of the decision", title: "decision") { $0.state.head.sequence },
         .init("at", "the time of the decision", title: "decided") { $0.state.at },
         .init("appended", "the same as at", .hidden) { $0.state.at },
+        .listVersion { $0.state.listVersion },
         .init("membershipVersion", "a counter of the changes of members, roles, sizes and policy") {
             $0.state.membershipVersion
         },
@@ -57,7 +58,7 @@ private struct PastCluster: ResultObject {
             labels: ClusterView.Mode.labels
         ) {
             $0.state.mode
-        },
+        }.onlyForRaft,
         .init("frozen", "the reason why no node was removed at that time") {
             $0.state.refusalIfRemovalsAreSuspended.map(Messages.sentence)
         },
@@ -73,7 +74,7 @@ private struct PastCluster: ResultObject {
             .table(
                 "groups", empty: "no groups",
                 without: ["working", "workingSpare", "spareLabel", "observed", "unusable.code"])
-        ) { GroupView.all($0.snapshot) },
+        ) { GroupView.all($0.snapshot) }.onlyForRaft,
         .init("changes", "the changes in progress, by node", .table("changes")) {
             $0.state.nodeChangeViews
         },

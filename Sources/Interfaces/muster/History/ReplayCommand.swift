@@ -97,7 +97,8 @@ private struct Replay: ResultObject {
             .init("seq", "the number of the newest decision") { $0.state.head.sequence },
             .init("at", "the time of that decision", title: "decided") { $0.state.at },
             .init("nodes", "number of known nodes") { $0.state.nodes.count },
-            .init("groups", "number of groups") { $0.state.groups.count },
+            .init("groups", "number of groups") { $0.state.groups.count }.onlyForRaft,
+            .listVersion { $0.state.listVersion },
             .init("head", "the hash of the newest decision's record", .wide) {
                 $0.state.head.hash
             },

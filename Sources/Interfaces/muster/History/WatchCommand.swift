@@ -11,8 +11,8 @@ enum WatchCommand {
         "watch", "print membership changes when they happen",
         discussion: """
             Prints one line for each change of a node's membership, status, groups or removal, of \
-            a group's leader or members, or of a cluster's freeze. The command runs until it is \
-            stopped.
+            a group's leader or members, or of a cluster's freeze. In a list of members, it \
+            also reports a node's address, labels and readiness. The command runs until it is stopped.
             """,
         examples: [
             .init("watch", "print the changes of all clusters"),

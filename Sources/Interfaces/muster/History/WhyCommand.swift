@@ -217,7 +217,9 @@ private struct WhyPage: ResultObject {
 
     private var headline: String {
         switch subject {
-        case .node(let node): Messages.headline(of: node, state, advice, in: cluster)
+        case .node(let node):
+            ListStory(of: node, in: state)?.summary(chain.decisions.map(\.entry))
+                ?? Messages.headline(of: node, state, advice, in: cluster)
         case .group(let group): headline(of: group)
         case .protected(let copies): copies.answer(chain.decisions.map(\.entry), state) ?? ""
         case .decision(let sequence): "decision \(sequence) of \(state.id.text)"

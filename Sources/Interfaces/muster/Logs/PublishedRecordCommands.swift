@@ -1,4 +1,6 @@
 import MusterCommandLine
+import MusterList
+import MusterListMessages
 import MusterLogChoice
 import MusterModel
 import MusterReading
@@ -33,7 +35,10 @@ enum PublishedRecordCommands {
             "nodes", of: PublishedNode.self, "the nodes; first a list of members, in its order",
             name: "node", empty: "no nodes")
     ) { call in
-        try await run(call) { try call.show(list: try await $0.members().map(PublishedNode.init)) }
+        try await run(call) {
+            let nodes = try await $0.members()
+            try call.show(list: nodes.map { PublishedNode(record: $0.record, listed: $0.listed) })
+        }
     }
 
     private static func run(_ call: Invocation, _ body: (PublishedRecords) async throws -> Void)
@@ -65,7 +70,13 @@ private struct PublishedCommand: ResultObject {
         .init("cluster", "the cluster", .hidden) { $0.record.cluster },
         .init("group", "the Raft group to change", .wide) { row -> GroupID? in
             row.record.command.executor.statedStore == nil ? nil : row.record.command.group
-        },
+        }.unlessAllLackIt,
+        .init(
+            "overwrite", "in a list of members: whether a copy may replace data that the node has",
+            .wide
+        ) {
+            $0.record.command.overwrites
+        }.unlessAllLackIt,
         .init("address", "the address of the source, or of the added node", .wide) {
             $0.record.command.address.unlessEmpty
         },
@@ -74,6 +85,7 @@ private struct PublishedCommand: ResultObject {
 
 private struct PublishedNode: ResultObject {
     let record: MemberRecord
+    let listed: ListMemberRecord?
 
     static let form = ResultForm<PublishedNode>([
         .init("node", "the node's name") { $0.record.node },
@@ -82,6 +94,25 @@ private struct PublishedNode: ResultObject {
         .init("address", "the address of the node") { $0.record.address.unlessEmpty },
         .init("synced", "whether it is in a list of members, and has the data") {
             $0.record.isSynced
+        },
+        .init("ready", "whether that list lets the node get traffic") { row in
+            row.listed.map { $0.notReady == nil }
+        }.unlessAllLackIt,
+        .init("notReady", "why it does not; absent if the node is ready") {
+            $0.listed?.notReady
+        }.unlessAllLackIt,
+        .init("labels", "its labels in that list, as an object of texts", .wide) {
+            $0.listed?.labels
+        }.unlessAllLackIt,
+        .init("process", "the name that it has given its process", .wide) {
+            $0.listed?.process
+        }.unlessAllLackIt,
+        .init("watched", "whether that list takes its silence as a failure", .wide) {
+            $0.listed?.isWatched
+        }.unlessAllLackIt,
+        .init("founded", "when that list was founded", .hidden) { $0.listed?.founded },
+        .init("rival", "another process that waits for the name of the node", .hidden) { row in
+            row.listed?.rival.map { RivalView($0.mark, isRefused: $0.isRefused) }
         },
         .init("version", "the version of that list when the record was written") {
             $0.record.version
@@ -92,7 +123,7 @@ private struct PublishedNode: ResultObject {
         .init("seq", "the decision after which the record was written", .wide) {
             $0.record.sequence
         },
-        .init("role", "the role of the node", .wide) { $0.record.role },
+        .init("role", "the role of the node", .wide) { $0.record.role }.unless("version"),
         .init("zone", "its failure domain", .wide) { $0.record.zone.unlessEmpty },
         .init("liveness", "the status, as the record calls it", .hidden) { $0.record.liveness },
         .init("cluster", "the cluster", .hidden) { $0.record.cluster },

@@ -1,3 +1,4 @@
+import MusterListMessages
 import MusterLog
 import MusterModel
 import MusterWire
@@ -6,6 +7,13 @@ import MusterWire
 struct PublishedRecords {
     let log: any EventLog
     let cluster: ClusterID
+
+    /// The record of a node.
+    struct Node {
+        let record: MemberRecord
+        /// The same with the fields that only a list has; nil in a Raft cluster.
+        let listed: ListMemberRecord?
+    }
 
     /// Oldest first.
     func commands() async throws -> [CommandRecord] {
@@ -21,9 +29,9 @@ struct PublishedRecords {
     }
 
     /// The newest record of each node. The members of a list come first, in their order.
-    func members() async throws -> [MemberRecord] {
+    func members() async throws -> [Node] {
         let reader = CloudEventReader()
-        var newest: [NodeID: MemberRecord] = [:]
+        var newest: [NodeID: Node] = [:]
         try await read(.members) { stored in
             guard let node = MemberKey.node(of: stored.key ?? [], in: cluster) else { return }
             if stored.value == nil { newest[node] = nil }
@@ -32,12 +40,17 @@ struct PublishedRecords {
                 let record = try? MemberRecord(
                     headers: stored.headers, value: stored.value, reader: reader)
             else { return }
-            if record.sequence >= newest[node]?.sequence ?? record.sequence {
-                newest[node] = record
+            if record.sequence >= newest[node]?.record.sequence ?? record.sequence {
+                // The same bytes were just read.
+                let listed = try? ListMemberRecord.read(
+                    headers: stored.headers, value: stored.value, reader: reader)
+                newest[node] = Node(record: record, listed: listed)
             }
         }
         return newest.values.sorted {
-            ($0.memberSince?.value ?? .max, $0.node) < ($1.memberSince?.value ?? .max, $1.node)
+            ($0.record.memberSince?.value ?? .max, $0.record.node) < (
+                $1.record.memberSince?.value ?? .max, $1.record.node
+            )
         }
     }
 

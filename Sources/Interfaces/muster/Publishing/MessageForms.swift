@@ -80,7 +80,7 @@ struct MessageForms {
     {
         do {
             let nodes = try await PublishedRecords(log: log, cluster: cluster).members()
-            return nodes.isEmpty ? .open : nodes.contains { $0.version != nil } ? .list : .raft
+            return nodes.isEmpty ? .open : nodes.contains { $0.listed != nil } ? .list : .raft
         } catch LogError.permission {
             return .open
         }

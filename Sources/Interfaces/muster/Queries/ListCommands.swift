@@ -29,6 +29,9 @@ enum ListCommands {
             status depends on the heartbeats of the node's agent. A star marks the groups that the \
             node leads.
 
+            In a list of members, READY says whether the node may get traffic, or else why not. A \
+            node that is watched by nobody sends no heartbeats, so only an event makes it down.
+
             FINDING is the code of the worst finding of `muster status` whose cause lies on the node. \
             While the journal records nothing unusual about any node, the command reads no reports of \
             agents and shows no findings, unless --lag is given.
@@ -93,6 +96,7 @@ enum ListCommands {
 
     static let changes = Command(
         "changes", "list the membership changes in progress, with their current steps",
+        discussion: "In a list of members, these are the open copies.",
         examples: [
             .init("changes", "list all changes in progress"),
             .init("changes -o json", "print all steps for a program"),
@@ -102,14 +106,7 @@ enum ListCommands {
             "changes", of: CurrentChangeView.self, "the changes, by node", name: "node",
             empty: "no changes in progress")
     ) { call in
-        try await Watching.list(call) { snapshot in
-            let copies = snapshot.state.openCopies.count
-            if copies > 0 {
-                let command = CommandText("commands", of: snapshot.state.id)
-                call.output.note("`\(command)` lists \(counted(copies, "open copy command"))")
-            }
-            return CurrentChangeView.all(snapshot)
-        }
+        try await Watching.list(call) { CurrentChangeView.all($0) }
     }
 
     static let removals = Command(
@@ -155,7 +152,10 @@ enum ListCommands {
         try await Query.run(call) { query in
             let state = try query.cluster()
             let shown = state.proposals.filter { call.flag("all") || $0.withheld == nil }
-            try call.show(list: shown.map { ProposalView(cluster: state.id, proposal: $0) })
+            try call.show(
+                list: shown.map {
+                    ProposalView(cluster: state.id, proposal: $0, isInList: state.hasMemberList)
+                })
             return .ok
         }
     }
@@ -174,7 +174,9 @@ enum ListCommands {
         try await Query.run(call) { query in
             let state = try query.cluster()
             let copies = state.openCopies.map {
-                OutstandingCommand(cluster: state.id, change: .join, step: nil, outstanding: $0)
+                OutstandingCommand(
+                    cluster: state.id, change: .join, step: nil, outstanding: $0,
+                    listVersion: state.listVersion)
             }
             let all =
                 copies
@@ -197,6 +199,7 @@ enum ListCommands {
 private struct ProposalView: ResultObject {
     let cluster: ClusterID
     let proposal: Proposal
+    let isInList: Bool
 
     static let form = ResultForm<ProposalView>([
         .init("cluster", "the cluster's name", .wide) { $0.cluster },
@@ -206,7 +209,8 @@ private struct ProposalView: ResultObject {
             $0.proposal.node
         },
         .init("sentence", "the proposed request", title: "request") {
-            Messages.asked($0.proposal.action) + Messages.preview($0.proposal, in: $0.cluster)
+            Messages.asked($0.proposal.action, inList: $0.isInList)
+                + Messages.preview($0.proposal, in: $0.cluster)
         },
         .init("since", "the time of the proposal") { $0.proposal.since },
         .init("withheld", "the reason why the proposal cannot be approved", path: "sentence") {
@@ -223,6 +227,7 @@ private struct OutstandingCommand: ResultObject {
     /// Nil for a copy in a list of members.
     let step: Step?
     let outstanding: IssuedCommand
+    var listVersion: MembershipVersion?
 
     private var progress: Progress {
         if case .inDoubt = step?.phase { return .inDoubt }
@@ -233,22 +238,32 @@ private struct OutstandingCommand: ResultObject {
         .init("cluster", "the cluster's name", .wide) { $0.cluster },
         .init("id", "the command's id", title: "command") { $0.outstanding.id },
         .init("action", "the kind of command") { $0.outstanding.command.action.name },
-        .init("group", "the group to change") { $0.outstanding.command.group },
+        .init("group", "the group to change") { $0.outstanding.command.group }.onlyForRaft,
         .init("node", "the member to change") { $0.outstanding.command.node },
+        .listVersion { $0.listVersion },
+        .init("source", "in a list of members: the source of the copy") {
+            $0.step == nil ? $0.outstanding.command.action.otherNode : nil
+        }.unlessAllLackIt,
+        .init(
+            "overwrite", "in a list of members: whether the copy may replace data that the node has"
+        ) {
+            $0.outstanding.command.overwrites
+        }.unlessAllLackIt,
         .init("executor", "the node whose agent carries it out") {
             $0.outstanding.command.executor.node
-        },
+        }.onlyForRaft,
         .init(
             "state", "reported: its agent reports success, but the effect was not observed yet",
             tones: ["inDoubt": .warning]
-        ) { $0.progress },
+        ) { $0.progress }.onlyForRaft,
         .init("issued", "the time of the command") { $0.outstanding.issued },
-        .init("reported", "the time of the agent's report", .wide) { $0.outstanding.succeeded },
+        .init("reported", "the time of the agent's report", .wide) { $0.outstanding.succeeded }
+            .onlyForRaft,
         .init("notAfter", "the agent must start it before this time", .wide, title: "start before")
-        { $0.outstanding.command.notAfter },
+        { $0.outstanding.command.notAfter }.onlyForRaft,
         .init("attempt", "the number of the attempt, from 1") { $0.outstanding.command.attempt },
         .init("saga", "the kind of change that it belongs to", .wide, title: "change") {
             $0.change
-        },
+        }.onlyForRaft,
     ])
 }

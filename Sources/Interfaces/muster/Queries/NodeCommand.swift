@@ -133,7 +133,7 @@ private struct NodePage: ResultObject {
             .init("groups", "the groups of the node, by name", .table("groups", empty: "no groups"))
             {
                 $0.view.groups
-            },
+            }.onlyForRaft,
             .init("copies", "the copies in progress, from the last heartbeat", .table("copies")) {
                 // Another process may use the name of this node.
                 $0.evidence?.identity == $0.view.node.identity ? $0.evidence?.copies ?? [] : []

@@ -10,7 +10,7 @@ enum PolicyCommand {
         discussion: """
             With -o yaml, the output is a file that `configure --file` and `backtest --policy` \
             can read. If a cluster has no policy, the command shows the default values, which the \
-            first `configure` uses.
+            first `configure` uses. The table of a list of members leaves out the settings of Raft.
             """,
         examples: [
             .init("policy", "show all settings"),
@@ -31,32 +31,38 @@ enum PolicyCommand {
 }
 
 extension Policy: ResultObject {
+    /// Only the policy of a list has the member `membership`.
     static let form = ResultForm<Policy>(
         members.map { member -> ResultForm<Policy>.Member in
-            let name = "\(member.name)"
-            let summary = PolicyOptions.option(member).summary
-            switch member.place {
-            case .mode(let path):
-                return .init(name, summary, title: name) { $0[keyPath: path].rawValue }
-            case .choice(.joinPolicy(let path)):
-                return .init(name, summary, title: name) { $0[keyPath: path].rawValue }
-            case .choice(let choice):
-                return .init(name, summary, title: name) { policy -> String? in
-                    policy.membership == .events ? choice.words.value(policy) : nil
-                }
-            case .nodes(let path):
-                return .init(name, summary, title: name) { policy -> [NodeID]? in
-                    policy[keyPath: path].isEmpty ? nil : policy[keyPath: path]
-                }
-            case .count(let path): return .init(name, summary, title: name) { $0[keyPath: path] }
-            case .release(let path):
-                return .init(name, summary, title: name) { policy -> String? in
-                    policy[keyPath: path] == Policy()[keyPath: path] ? nil : policy[keyPath: path]
-                }
-            case .length(let path):
-                return .init(name, summary, title: name) {
-                    DurationText.exact(milliseconds: $0[keyPath: path].milliseconds)
-                }
-            }
+            PolicyMembers.ofList.contains("\(member.name)")
+                ? result(of: member) : result(of: member).unless("membership")
         })
+
+    private static func result(of member: PolicyMember) -> ResultForm<Policy>.Member {
+        let name = "\(member.name)"
+        let summary = PolicyOptions.option(member).summary
+        switch member.place {
+        case .mode(let path):
+            return .init(name, summary, title: name) { $0[keyPath: path].rawValue }
+        case .choice(.joinPolicy(let path)):
+            return .init(name, summary, title: name) { $0[keyPath: path].rawValue }
+        case .choice(let choice):
+            return .init(name, summary, title: name) { policy -> String? in
+                policy.membership == .events ? choice.words.value(policy) : nil
+            }
+        case .nodes(let path):
+            return .init(name, summary, title: name) { policy -> [NodeID]? in
+                policy[keyPath: path].isEmpty ? nil : policy[keyPath: path]
+            }
+        case .count(let path): return .init(name, summary, title: name) { $0[keyPath: path] }
+        case .release(let path):
+            return .init(name, summary, title: name) { policy -> String? in
+                policy[keyPath: path] == Policy()[keyPath: path] ? nil : policy[keyPath: path]
+            }
+        case .length(let path):
+            return .init(name, summary, title: name) {
+                DurationText.exact(milliseconds: $0[keyPath: path].milliseconds)
+            }
+        }
+    }
 }

@@ -19,7 +19,8 @@ enum StatusCommand {
             do. `muster help CODE` explains the code of a finding. The command always reads the current \
             log. It ends with exit code 3 if there is a problem, so scripts can use it as a check.
 
-            The health of a cluster is lost (a group has no majority), unknown (nobody is heard who \
+            The health of a cluster is lost (a group has no majority, or a list no ready member), \
+            unknown (nobody is heard who \
             could tell whether a group works), frozen (half of the members are silent, or the \
             manager may be cut off, so no node is removed), troubled (there is another problem), \
             degraded (a group has fewer voters than before, or than the policy requires) or well.
@@ -40,10 +41,14 @@ enum StatusCommand {
             let backlog = try await Backlog.measure(query, only: partition)
             let agents = try await UnannouncedAgent.all(
                 query, of: states, named: named, only: partition)
-            if let named, isNew, agents.isEmpty { throw Query.unknown(named) }
+            let strays = try await StrayHeartbeats(
+                query, states, backlog, named: named, only: partition
+            ).problems()
+            if let named, isNew, agents.isEmpty, strays.isEmpty { throw Query.unknown(named) }
             let judgement = try await LogJudgement(
                 of: query.log, query.projection, now: query.asked)
             var found = try await problems(query, states, backlog, agents)
+            found.problems += strays
             // A log without clusters needs no manager yet.
             let ofLog = judgement.findings.filter {
                 !states.isEmpty || $0.aspect != .managers || $0.weight == .warning

@@ -110,13 +110,14 @@ extension RequestCommands {
     }
 
     static let release = command(
-        "release", "end the hold and the permits of a node, or use it for replicas again",
+        "release", "end the hold, the permits or the drain of a node",
         discussion: """
             With --name, this ends your claims of that name at once. --claim ends anybody's claim. Muster \
             then lets other nodes stop, so make sure that nobody is still going to stop this one.
 
             Without either, it ends the drain of the node, and your claims without a name. If you have \
             none, it ends those of the only other owner. If it is unclear what you mean, it lists the claims.
+            In a list of members, a drain is such a claim.
             """,
         examples: [
             .init("release n3 --name ticket-4711", "give that work up"),

@@ -113,6 +113,10 @@ enum RequestCommands {
             the old member is removed and the new one is promoted. Without --with, Muster uses a \
             replica of the same groups, or else a voter that waits to join. A node that has \
             returned with an empty disk is replaced by itself.
+
+            In a list of members, --with is required. The new node joins, and the old member is \
+            removed as soon as the new one has the data. If the join fails, the old member stays. \
+            With its own name, a member gives up its data and copies it again.
             """,
         examples: [
             .init("replace n3 --with n4 --reason \"old machine\"", "replace n3 by n4"),
@@ -226,15 +230,18 @@ enum RequestCommands {
     // MARK: Automation
 
     private static let drain = command(
-        "drain", "move the replicas of a node to other nodes, and keep it in the cluster",
+        "drain", "take a node out of traffic or move its replicas away, and keep it in the cluster",
         discussion: """
-            Only for clusters with a number of replicas (`configure --replicas 3`). The node \
+            In a list of members, the node is not ready until `release`. The drain has your name \
+            and your --reason. It does not expire, and it outlasts a leave and a return.
+
+            A Raft cluster needs a number of replicas (`configure --replicas 3`). The node \
             gets no new replicas until `release`. The command waits until the node has no \
             replica. `placement` shows all moves.
             """,
         examples: [
             .init("drain n3 --dry-run", "check whether the other nodes are enough"),
-            .init("drain n3 --reason upgrade", "empty n3"),
+            .init("drain n3 --reason upgrade", "take n3 out of traffic, or empty it"),
         ],
         options: [
             CommandOption(

@@ -7,9 +7,10 @@ package enum FindingCode: String, CaseIterable, Sendable {
     case journalDamaged, inputsLost, logFull, kafkaFault, clockBehind, noManager, decisionsLate
     case decisionTooLarge, logSettings, managerWarning
     // What operators have asked for
-    case held, paused, approvalWaits, listSuspended
+    case held, drained, paused, approvalWaits, listSuspended
     // The identity and the data of a node
     case duplicateNode, separateGroup, foreignData, lastCopyMissing, diskLost
+    case nodeUnannounced, nodeDisplaced, dataAway, dataUnconfirmed
     // Agents
     case wrongServer, serverUnobserved, nodesSilent, memberDown, agentSilent
     // Servers and their network
@@ -18,6 +19,8 @@ package enum FindingCode: String, CaseIterable, Sendable {
     case reportContradicted
     // Groups
     case groupGone, majorityLost, leaderUnknown, voterUnhealthy, leaderUnstable, copiesMissing
+    // Lists
+    case noReadyMember
     // Muster's work
     case removalsSuspended, removalBlocked, changeStuck, nodeAvoided, diskStaysFull
     // Facts that are worth knowing
@@ -47,7 +50,7 @@ package enum FindingCode: String, CaseIterable, Sendable {
         case .held: .hold
         case .groupGone: .deletion
         case .duplicateNode, .separateGroup, .foreignData, .lastCopyMissing, .diskLost,
-            .wrongServer,
+            .nodeDisplaced, .dataAway, .wrongServer,
             .serverUnobserved, .nodesSilent, .memberDown, .agentSilent, .dataCorrupt, .diskFull,
             .addressWrong, .serverDown, .serverSilent, .networkPartition, .engineAlarm,
             .reportContradicted,
@@ -57,7 +60,7 @@ package enum FindingCode: String, CaseIterable, Sendable {
             .blockedWork
         case .decisionTooLarge, .logSettings, .managerWarning, .paused, .approvalWaits,
             .tooFewVoters, .fragileGroup, .weakerProof, .nodeWarning, .nodeOutside, .noServer,
-            .listSuspended:
+            .listSuspended, .drained, .nodeUnannounced, .dataUnconfirmed, .noReadyMember:
             .independent
         }
     }

@@ -49,7 +49,9 @@ package struct FindingOutline: Sendable {
     /// Whether many agents are silent, and the remaining servers report that they have no majority.
     package var isConfirmedOutage: Bool { isOutageOfSilentNodes && !isLossUnknown }
 
-    private var isOutageOfSilentNodes: Bool { cause.code == .nodesSilent && severity == .loss }
+    private var isOutageOfSilentNodes: Bool {
+        cause.code == .nodesSilent && severity == .loss && !cause.isOfList
+    }
 
     /// Whether the finding is an outage only because a majority is silent.
     private var isLossUnknown: Bool {
@@ -129,6 +131,7 @@ package struct FindingOutline: Sendable {
     }
 
     package var risk: Risk {
+        if cause.isOfList { return .ofCause }
         // The separate group accepts writes, and that is the danger.
         if case .node(_, .hasDisplacedMajority) = cause.condition { return .ofCause }
         switch severity {

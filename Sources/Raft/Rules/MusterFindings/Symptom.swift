@@ -37,7 +37,7 @@ package struct Symptom: Sendable {
 
     /// How serious a symptom is. The worst comes first.
     package enum Severity: Comparable, Sendable {
-        /// A group has no majority, unless silent voters are one.
+        /// A group has no majority, unless silent voters are one. Or a list has no ready member.
         case loss
         /// The engine refuses writes, although its groups may have a majority.
         case writesRefused
@@ -88,6 +88,8 @@ package struct Symptom: Sendable {
 
     /// Whether the reports show that a group has no majority.
     package var isKnownLoss: Bool { severity == .loss && code != .leaderUnknown }
+
+    var isOfList: Bool { if case .list = condition { true } else { false } }
 
     package var isInferred: Bool { if case .inferred = condition { true } else { false } }
 

@@ -1,5 +1,6 @@
 package import MusterAllocator
 internal import MusterCore
+internal import MusterList
 package import MusterModel
 internal import MusterState
 internal import MusterVerdicts
@@ -111,7 +112,8 @@ struct ClusterSymptoms {
             cluster: state.id, source: .dryRun, content: .wake(.liveness), correlation: "")
         let overdue = state.decide(input, evidence: examined.evidence, at: moment).first { event in
             switch event {
-            case .node(.suspected), .node(.down), .cluster(.frozen): true
+            case .node(.suspected), .node(.down): event.subject.node.map(isWatched) ?? true
+            case .cluster(.frozen): !state.hasMemberList
             default: false
             }
         }
@@ -125,12 +127,18 @@ struct ClusterSymptoms {
         }
     }
 
+    /// A list does not expect heartbeats from every node.
+    private func isWatched(_ node: NodeID) -> Bool {
+        guard let policy = state.memberList?.policy else { return true }
+        return state.nodes[node]?.listing.node?.isWatched(under: policy) ?? false
+    }
+
     /// One symptom for each address that several nodes announce. At most one of them can be right.
     private var symptomsOfSharedAddresses: [Symptom] {
         var nodesByAddress = SortedMap<String, [NodeID]>()
         for (node, nodeState) in state.nodes
         where !nodeState.address.isEmpty && nodeState.agent.isHeard
-            && nodeState.listing.departure == nil
+            && nodeState.listing.departure == nil && nodeState.listing.node?.displacement == nil
         {
             nodesByAddress.update(nodeState.address, default: []) { $0.append(node) }
         }

@@ -1,4 +1,5 @@
 internal import MusterCore
+internal import MusterList
 package import MusterModel
 internal import MusterState
 
@@ -9,7 +10,15 @@ package enum ListCondition: Sendable {
     /// No member has the data, or the list is empty.
     case noData
     case outage(members: Int)
-    case down(PendingRemoval?)
+    /// Members are up, but none of them is ready.
+    case noneReady
+    /// A member that is no source has better data than the sources. These are named if their data is unconfirmed.
+    case dataAway(unconfirmed: [NodeID])
+    case dataUnconfirmed
+    case rivalRefused
+    case displaced
+    case drained(Claim)
+    case down(PendingRemoval?, isReplaced: Bool)
     case held(Claim)
     /// A member needs a new copy.
     case unsynced
@@ -31,9 +40,15 @@ struct ListSymptoms {
     private var policy: Policy { state.policy ?? Policy() }
 
     var all: [Symptom] {
-        let ofNodes = state.nodes.values.flatMap(symptoms)
+        let availability = ListAvailability(
+            list: list, hasData: policy.sync == .copy,
+            nodes: state.nodes.values.compactMap(\.listing.node))
+        let replaced = availability.replaced
+        let others =
+            availability.symptoms + availability.nodes.flatMap(symptomsOfStanding)
+            + state.nodes.values.flatMap { symptoms(of: $0, replaced: replaced) }
         return symptomsOfCluster
-            + FindingCode.allCases.flatMap { code in folded(ofNodes.filter { $0.code == code }) }
+            + FindingCode.allCases.flatMap { code in folded(others.filter { $0.code == code }) }
     }
 
     private var symptomsOfCluster: [Symptom] {
@@ -47,25 +62,35 @@ struct ListSymptoms {
         if list.awaitsConfirmation {
             found.append(Symptom(.listSuspended, .list(.restored), since: state.restoredAt))
         }
-        if policy.sync == .copy, list.origin != nil, !state.nodes.hasValue({ $0.listing.isSynced })
-        {
-            let waiting = state.nodes.filter(\.value.isCandidate).map(\.key)
-            found.append(Symptom(.lastCopyMissing, .list(.noData), nodes: waiting))
+        return found
+    }
+
+    /// A rival that only waits may be a quick restart. A displaced node that is down only waits for its removal.
+    private func symptomsOfStanding(of node: ListedNode) -> [Symptom] {
+        let nodes = [node.name]
+        var found = node.drains.all.map {
+            Symptom(.drained, .list(.drained($0)), .notice, nodes: nodes, since: $0.since)
         }
-        if state.hasOutage {
-            let absent = state.nodes.filter {
-                $0.value.listing.isMember && !$0.value.agent.isHeard
-            }
+        if let rival = node.rival, rival.isRefused {
+            found.append(
+                Symptom(.duplicateNode, .list(.rivalRefused), nodes: nodes, since: rival.place.time)
+            )
+        }
+        let takesPart = node.isMember || node.departure == nil
+        if let displacement = node.displacement, node.liveness == .up, takesPart {
+            found.append(
+                Symptom(.nodeDisplaced, .list(.displaced), nodes: nodes, since: displacement.since))
+        }
+        if node.isDataUnconfirmed, node.liveness == .up {
             found.append(
                 Symptom(
-                    .nodesSilent, .list(.outage(members: list.memberCount)),
-
-                    nodes: absent.map(\.key), since: absent.map(\.value.livenessSince).max()))
+                    .dataUnconfirmed, .list(.dataUnconfirmed), .notice, nodes: nodes,
+                    since: node.started))
         }
         return found
     }
 
-    private func symptoms(of node: NodeState) -> [Symptom] {
+    private func symptoms(of node: NodeState, replaced: [NodeID]) -> [Symptom] {
         let (name, listing) = (node.identity.node, node.listing)
         var found: [Symptom] = []
         func add(
@@ -79,8 +104,10 @@ struct ListSymptoms {
             add(.held, .held(hold), .notice, since: hold.since)
         }
         if listing.isMember, node.agent == .down, !state.hasOutage {
+            let isReplaced = replaced.contains(name) && node.removal?.blocked == nil
             add(
-                .memberDown, .down(node.removal), examined.severity(ofOutageOf: [name]),
+                .memberDown, .down(node.removal, isReplaced: isReplaced),
+                isReplaced ? .notice : examined.severity(ofOutageOf: [name]),
                 since: node.livenessSince)
         }
         if listing.isMember, node.isCandidate { add(.diskLost, .unsynced, since: nil) }
