@@ -49,6 +49,8 @@ package struct Delivery: Sendable {
         var outcome = Outcome()
         if let path = settings.file {
             await write(list, to: ListFile(path: path), &outcome)
+        } else if !list.isKnown {
+            return outcome
         } else if list.members != told {
             (told, isCommandDue) = (list.members, true)
         }
@@ -71,7 +73,7 @@ package struct Delivery: Sendable {
         outcome.conditions = rendered.omissions
         do throws(LocalProblem) {
             let old = try await BlockingThread.run(file.content)
-            if old == bytes { return }
+            if old == bytes || old != nil && !list.isKnown { return }
             if rendered.count == 0, old != nil, !settings.allowsEmpty {
                 outcome.isWithheld = true
                 outcome.conditions.append(

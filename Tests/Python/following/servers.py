@@ -4,6 +4,7 @@ import http.client
 import subprocess
 import sys
 import threading
+from typing import Self
 
 from fixtures.patience import PATIENCE, free_ports, wait_for
 
@@ -46,7 +47,7 @@ class Client:
         self.has_ended = threading.Event()
         self.thread = threading.Thread(target=self.run)
 
-    def __enter__(self) -> "Client":
+    def __enter__(self) -> Self:
         self.thread.start()
         return self
 

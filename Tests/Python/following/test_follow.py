@@ -95,10 +95,13 @@ def test_the_text_of_a_node_stays_text():
 
 def test_an_empty_list_replaces_a_file_only_if_that_is_allowed():
     with Web() as web:
-        web.up("a")
         other = web.folder / "other.inc"
+        other.write_text("old:80\n")
         web.follow("--to", web.file)
         web.follow("--to", other, "--allow-empty", name="allowing")
+        web.wait_said("no node of web", "allowing.txt")
+        assert other.read_text() == "old:80\n"
+        web.up("a")
         web.wait_lines("a:80")
         web.wait_lines("a:80", file=other)
         web.say(("nodeDown", "a", {}))

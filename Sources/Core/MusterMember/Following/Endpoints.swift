@@ -71,7 +71,8 @@ public struct EndpointLists: AsyncSequence, Sendable {
         public mutating func next() async throws -> Endpoints? {
             while let membership = try await memberships.next() {
                 let endpoints = Endpoints(membership, where: labels)
-                if endpoints == shown { continue }
+                // A topic that was created again is empty until a manager has filled it.
+                if endpoints == shown || !endpoints.isKnown && shown != nil { continue }
                 shown = endpoints
                 return endpoints
             }
