@@ -5,12 +5,14 @@ import MusterValues
 /// Unknown data is not empty, so no copy overwrites it. It is not current either, so no other member is given up for it.
 enum DataTrust {
     /// What a start says about the data of a member.
-    static func noteStart(
-        _ event: LifecycleEvent, after known: ProcessMark, _ draft: inout NodeDraft
-    ) {
+    ///
+    /// - Parameter before: the node before that start.
+    static func noteStart(_ event: LifecycleEvent, of before: ListedNode, _ draft: inout NodeDraft)
+    {
         guard draft.policy.hasData, draft.node.isSynced else { return }
-        if event.mark.hasOtherDisk(than: known) { return draft.loseData(.otherDisk) }
-        if event.blank == true { return draft.loseData(.blank) }
+        let known = before.profile.mark
+        if event.mark.hasOtherDisk(than: known) { return noteLoss(.otherDisk, of: before, &draft) }
+        if event.blank == true { return noteLoss(.blank, of: before, &draft) }
         let isOnSameDisk =
             event.store != nil && event.store == known.store
             || event.mark.namesSameProcess(as: known)
@@ -27,23 +29,57 @@ enum DataTrust {
     ///   - before: the node before that event.
     ///   - lastRan: until when it is known to have run.
     static func noteAbsence(of before: ListedNode, lastRan: Timestamp, _ draft: inout NodeDraft) {
-        guard draft.policy.hasData, before.isSynced, before.liveness == .up,
-            before.displacement == nil
-        else { return }
-        let list = draft.list
-        func hasItsWrites(_ name: NodeID) -> Bool {
-            name != before.name && !draft.whole.isChanged(name)
-                && list.nodes[name].map { $0.livenessSince <= lastRan } ?? false
+        guard draft.policy.hasData, isLastWithItsWrites(before, lastRan: lastRan, draft) else {
+            return
         }
-        if list.index.sources.keys.contains(where: hasItsWrites) { return }
-        if list.index.unconfirmedSources.keys.contains(where: hasItsWrites) { return }
         draft.record(.mayHaveNewestData)
         // These have gone while this node counted as a source, but may have outlived it.
         guard lastRan < draft.now else { return }
-        let others = list.nodes.sorted {
-            $0.isSynced && $0.liveness != .up && $0.livenessSince > lastRan && !$0.mayHaveNewestData
+        protectAbsentMembers(&draft) { $0 > lastRan }
+    }
+
+    /// Rule 10.17: the members that went before this one may have passed their writes on to it alone.
+    private static func noteLoss(_ how: DataLoss, of before: ListedNode, _ draft: inout NodeDraft) {
+        draft.loseData(how)
+        if before.mayHaveNewestData || isLastWithItsWrites(before, lastRan: draft.now, draft) {
+            protectAbsentMembers(&draft) { $0 <= before.absentSince ?? $0 }
+        }
+    }
+
+    /// Whether the node was present with the data, and no source is left that was up while it ran.
+    private static func isLastWithItsWrites(
+        _ node: ListedNode, lastRan: Timestamp, _ draft: NodeDraft
+    ) -> Bool {
+        let list = draft.list
+        func hasItsWrites(_ name: NodeID) -> Bool {
+            name != node.name && !draft.whole.isChanged(name)
+                && list.nodes[name].map { $0.livenessSince <= lastRan } ?? false
+        }
+        return node.isSynced && !node.isAbsent
+            && !list.index.sources.keys.contains(where: hasItsWrites)
+            && !list.index.unconfirmedSources.keys.contains(where: hasItsWrites)
+    }
+
+    private static func protectAbsentMembers(
+        _ draft: inout NodeDraft, absentSince isMeant: (Timestamp) -> Bool
+    ) {
+        let name = draft.name
+        let others = draft.list.nodes.sorted {
+            $0.name != name && $0.isSynced && $0.isAbsent && !$0.mayHaveNewestData
+                && isMeant($0.absentSince ?? $0.livenessSince)
         }
         for other in others { draft.whole.record(.node(other.name, .standing(.mayHaveNewestData))) }
+    }
+
+    /// Rule 10.17: a member that has asked to leave may have died unnoticed before the other sources came up.
+    static func refusalIfNotHeardBesideSource(_ draft: inout NodeDraft) -> ListRefusal? {
+        let (node, policy) = (draft.node, draft.policy)
+        let lastRan = max(node.lastSign(draft.whole.evidence.heartbeat), node.leavingSince ?? .zero)
+        guard policy.hasData, node.isWatched(under: policy),
+            isLastWithItsWrites(node, lastRan: lastRan, draft)
+        else { return nil }
+        draft.whole.wakeUp(at: draft.now + node.heartbeatInterval(under: policy) / 2)
+        return .newestData(node.name)
     }
 
     /// Why the data of the node must not be given up. A member that is down may never return, so only sources count.

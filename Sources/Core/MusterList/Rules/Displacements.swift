@@ -5,15 +5,18 @@ import MusterValues
 /// The one that starts has it, because the other one is probably dead. A heartbeat of the other one refutes
 /// that. If both run, the older one keeps it, so the list does not flap between them.
 enum Displacements {
-    /// Displaces all others that have the address or the disk of the node.
-    static func claim(_ draft: inout NodeDraft) {
-        for (other, object) in holders(beside: draft) {
-            let displacement = Displacement(by: draft.name, from: object, since: draft.now)
-            draft.whole.decide(about: other) { other in
-                let before = other.node
-                other.record(.displaced(displacement))
-                other.cancelCopiesFromNode(.sourceGone)
-                DataTrust.noteAbsence(of: before, lastRan: other.now, &other)
+    /// Displaces all others that have the address or the disk of the node, or the node itself if one of
+    /// them has started since it was last heard.
+    static func claim(lastHeard: Timestamp, _ draft: inout NodeDraft) {
+        let (name, now, holders) = (draft.name, draft.now, holders(beside: draft))
+        if let (later, object) = holders.first(where: {
+            $0.0.announced >= lastHeard && lastHeard < now
+        }) {
+            return displace(by: later.name, from: object, lastRan: lastHeard, &draft)
+        }
+        for (other, object) in holders {
+            draft.whole.decide(about: other) {
+                displace(by: name, from: object, lastRan: $0.now, &$0)
             }
         }
     }
@@ -30,7 +33,17 @@ enum Displacements {
         }
         if hasSenior { return }
         draft.record(.reinstated)
-        claim(&draft)
+        claim(lastHeard: draft.now, &draft)
+    }
+
+    private static func displace(
+        by other: NodeID, from object: Displacement.Object, lastRan: Timestamp,
+        _ draft: inout NodeDraft
+    ) {
+        let before = draft.node
+        draft.record(.displaced(Displacement(by: other, from: object, since: draft.now)))
+        draft.cancelCopiesFromNode(.sourceGone)
+        DataTrust.noteAbsence(of: before, lastRan: lastRan, &draft)
     }
 
     private static func holders(beside draft: NodeDraft) -> [(ListedNode, Displacement.Object)] {

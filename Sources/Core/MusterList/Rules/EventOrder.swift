@@ -79,6 +79,8 @@ struct EventOrder {
         if !isPresent, known.formerProcesses.contains(where: stated.namesSameProcess) {
             return true
         }
+        // Its heartbeats have refuted a `nodeDown`.
+        if isPresent, known.liveness == .up, !known.isLeaving { return false }
         return statements.all.contains { entry in
             entry.statement.isEnd && entry.statement.mark.namesSameProcess(as: stated)
                 && (isPresent || !place.isOlder(than: entry.place))

@@ -28,9 +28,10 @@ enum Joins {
         guard let source = freeSource(&draft) else {
             return wait(for: .noSource(node.name), &draft)
         }
-        let order = CopyOrder(
+        var order = CopyOrder(
             source: source, address: draft.list.nodes[source]?.profile.address ?? "",
             store: node.profile.store, attempt: attempt(of: node), overwrites: mayOverwrite(draft))
+        order.process = node.profile.mark.process
         draft.record(.copyOrdered(order))
     }
 
@@ -85,7 +86,9 @@ enum Joins {
     /// Rule 10.2. A request to replace another member says nothing about the data of this node.
     private static func mayOverwrite(_ draft: NodeDraft) -> Bool {
         let node = draft.node
-        return node.profile.blank == true || node.isMember && node.isDataGivenUp
+        // A removed node has had the data since it said that it was blank.
+        let isBlank = node.profile.blank == true && node.departure?.at ?? .zero < node.started
+        return isBlank || node.isMember && node.isDataGivenUp
             || node.requests.contains { !draft.whole.isReplacement($0) }
     }
 

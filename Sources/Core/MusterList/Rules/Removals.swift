@@ -28,13 +28,15 @@ enum Removals {
     }
 
     private static func restartDelay(because why: ListEvent.DelayReason, _ draft: inout NodeDraft) {
+        draft.withdrawProposals()
         if let event = draft.whole.restartOfDelay(of: draft.node, because: why) {
             draft.record(event)
         }
     }
 
     private static func advanceLeave(_ draft: inout NodeDraft) {
-        guard let refusal = refusalOfAutomation(draft) else { return draft.remove(because: .leave) }
+        let obstacle = refusalOfAutomation(draft) ?? DataTrust.refusalIfNotHeardBesideSource(&draft)
+        guard let refusal = obstacle else { return draft.remove(because: .leave) }
         if !refusal.hasSameReason(as: draft.node.refusal) { draft.record(.leaveRefused(refusal)) }
     }
 

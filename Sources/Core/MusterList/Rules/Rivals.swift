@@ -16,10 +16,12 @@ enum Rivals {
     static func mustWait(_ event: LifecycleEvent, for holder: ListedNode, _ policy: ListPolicy)
         -> Bool
     {
-        // A node that states a lease is presumed to mark its heartbeats. If it does not, its rival waits in vain for a lease.
-        let isMarked = holder.heartbeatKind.map { $0 == .marked } ?? (holder.profile.lease != nil)
+        // A node that states a lease and names its process is presumed to mark its heartbeats.
+        let mark = holder.profile.mark
+        let isPresumed = holder.profile.lease != nil && (mark.store != nil || mark.process != nil)
+        let isMarked = holder.heartbeatKind.map { $0 == .marked } ?? isPresumed
         return isMarked && holder.isWatched(under: policy) && !isGone(holder)
-            && !event.mark.counts(for: holder.profile.mark)
+            && !event.mark.counts(for: mark)
     }
 
     static func enter(_ event: LifecycleEvent, at place: LogPlace, _ draft: inout NodeDraft) {
@@ -42,20 +44,23 @@ enum Rivals {
         let (holder, evidence, policy) = (draft.node, draft.whole.evidence, draft.policy)
         let heard = max(rival.place.time, evidence.rivalHeartbeat ?? .zero)
         // Without heartbeats in the policy, nothing shows that the holder still runs.
-        if isGone(holder) || !holder.isWatched(under: policy), mayTakeOver(rival, heard, &draft) {
+        if isGone(holder) || policy.liveness == .events, mayTakeOver(rival, heard, &draft) {
             let order = EventOrder(rival.nodeUp, at: rival.place, draft.list)
             let statements = order.laterStatements(afterWaitingFor: holder.profile.mark)
-            return Starts.begin(rival.nodeUp, followedBy: statements, &draft)
+            return Starts.begin(rival.nodeUp, lastHeard: heard, followedBy: statements, &draft)
         }
         let end = max(heard, evidence.gap?.to ?? .zero) + policy.lease * DefaultTimes.downLeases
         if draft.whole.hasProvedSilence(until: end, lease: policy.lease) {
             return draft.record(.rivalGone)
         }
-        // The last heartbeat of a process can follow the `nodeUp` of its successor.
-        let proof = rival.place.time + holder.heartbeatInterval(under: policy)
-        if !rival.isRefused, !isGone(holder), holder.lastHeard(evidence.heartbeat) >= proof {
-            draft.record(.rivalRefused)
-        }
+        if rival.isRefused || isGone(holder) { return }
+        // The last heartbeat of a process can follow the `nodeUp` of its successor, whichever of the two that is.
+        let interval = holder.heartbeatInterval(under: policy)
+        let (holderStart, holderSign) = (holder.announced, holder.lastSign(evidence.heartbeat))
+        let bothRun =
+            holderSign >= rival.place.time + interval
+            && (holderStart <= rival.place.time || heard >= holderStart + interval)
+        if bothRun { draft.record(.rivalRefused) }
     }
 
     private static func isGone(_ holder: ListedNode) -> Bool {
@@ -66,7 +71,7 @@ enum Rivals {
         -> Bool
     {
         let (holder, policy) = (draft.node, draft.policy)
-        guard rival.isRefused else { return heard >= holder.startPlace?.time ?? .zero }
+        guard rival.isRefused else { return heard >= holder.announced }
         guard draft.now - heard <= policy.lease else { return false }
         // A twin must not take the name of a member with the data while that only restarts.
         let mayRestart = policy.hasData && holder.isSynced && holder.isSaidToBeDown

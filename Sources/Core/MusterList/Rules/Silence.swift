@@ -78,7 +78,8 @@ enum Silence {
     ) {
         let before = draft.node
         draft.record(.suspected(lastHeard: lastHeard, by: observer))
-        DataTrust.noteAbsence(of: before, lastRan: lastHeard, &draft)
+        let lastRan = before.lastSign(draft.whole.evidence.heartbeat)
+        DataTrust.noteAbsence(of: before, lastRan: lastRan, &draft)
     }
 
     private static func silentSince(_ draft: NodeDraft) -> Timestamp {

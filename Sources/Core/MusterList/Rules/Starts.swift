@@ -16,12 +16,15 @@ enum Starts {
             return Rivals.enter(event, at: place, &draft)
         }
         let order = EventOrder(event, at: place, draft.list)
-        begin(event, followedBy: order.laterStatements(afterWaitingFor: nil), &draft)
+        let statements = order.laterStatements(afterWaitingFor: nil)
+        begin(event, lastHeard: draft.now, followedBy: statements, &draft)
     }
 
     /// Makes the announced process the node.
+    ///
+    /// - Parameter lastHeard: when it was last known to run. A rival may have died while it has waited.
     static func begin(
-        _ event: LifecycleEvent, followedBy statements: [LifecycleEvent.Kind],
+        _ event: LifecycleEvent, lastHeard: Timestamp, followedBy statements: [LifecycleEvent.Kind],
         _ draft: inout NodeDraft
     ) {
         let before = draft.node
@@ -29,9 +32,9 @@ enum Starts {
         if before.rival?.mark.relation(to: event.mark) == .same { draft.record(.rivalGone) }
         if before.removal != nil { draft.record(.removalCancelled(why: .heard)) }
         draft.endJoin(.targetRestarted, .ended(draft.name, .nodeRestarted))
-        DataTrust.noteStart(event, after: before.profile.mark, &draft)
+        DataTrust.noteStart(event, of: before, &draft)
         draft.cancelCopiesFromNode(.sourceRestarted)
-        Displacements.claim(&draft)
+        Displacements.claim(lastHeard: lastHeard, &draft)
         for kind in statements { Lifecycle.take(kind, reason: "", &draft) }
         Joins.advance(&draft)
     }

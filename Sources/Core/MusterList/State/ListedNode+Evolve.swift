@@ -62,6 +62,7 @@ extension ListedNode {
         case .proposed(.removal, _), .proposed(.replacement, _): removal?.blocked = nil
         case .proposalEnded, .ignored, .reportedGroups, .forgotten: break
         }
+        absentSince = isAbsent ? absentSince ?? now : nil
     }
 
     /// Precedes `cameUp`. A rival that gets the name has announced itself earlier, and ends after that event.

@@ -27,6 +27,15 @@ extension ListedNode {
         max(started, liveness == .up ? livenessSince : started, heartbeat ?? started)
     }
 
+    /// The log's time of the `nodeUp` of its present process. That of a rival is earlier than `started`.
+    var announced: Timestamp { startPlace?.time ?? started }
+
+    /// Like `lastHeard`, but it does not count as a sign of life that a rival has got the name.
+    package func lastSign(_ heartbeat: Timestamp?) -> Timestamp {
+        let heard = lastHeard(heartbeat)
+        return heard > started ? heard : max(announced, heartbeat ?? .zero)
+    }
+
     /// Whether a heartbeat with this mark is from its present process.
     package func isMeant(by stated: ProcessMark) -> Bool {
         stated.counts(for: profile.mark) && rival?.isMeant(by: stated, beside: profile.mark) != true
@@ -34,6 +43,9 @@ extension ListedNode {
 
     /// Whether it is not up only because its heartbeats are missing.
     package var isSilent: Bool { liveness != .up && !isSaidToBeDown }
+
+    /// Whether it gets no writes of the other members.
+    var isAbsent: Bool { liveness != .up || displacement != nil }
 
     /// Whether it is a member with the data that others can copy from.
     package var isSource: Bool { isSynced && liveness == .up && !mayBeReplaced }
@@ -56,7 +68,9 @@ extension ListedNode {
     /// Rules 10.13 and 10.14: whether something else may answer at its address, or use its disk.
     private var mayBeReplaced: Bool {
         if displacement != nil { return true }
-        guard let rival, !rival.isRefused, profile.keepsData else { return false }
+        guard let rival, !rival.isRefused, rival.place.time >= announced, profile.keepsData else {
+            return false
+        }
         let hasOtherData = rival.mark.hasOtherDisk(than: profile.mark) || rival.nodeUp.blank == true
         return hasOtherData && !rival.mark.hasOtherAddress(than: profile.mark)
     }

@@ -80,6 +80,8 @@ package struct ListedNode: Hashable, Sendable {
     package var isDataUnconfirmed = false
     /// Rule 10.17: whether it may have writes that no source has.
     package var mayHaveNewestData = false
+    /// Since when it has been down, suspect or displaced; nil if it is none of these.
+    package var absentSince: Timestamp?
     /// Whether an operator has taken it out, so that it joins only by request.
     package var isExcluded = false
     /// Whether an operator has cancelled its removal. No other is planned until it was up again.
@@ -138,6 +140,8 @@ package struct CopyOrder: Hashable, Sendable {
     package var address: String
     /// The disk of the node that copies; nil if it was never stated.
     package var store: StoreID?
+    /// The process that copies; nil if it has no name. Another one may run under the name of the node.
+    package var process: ProcessName?
     /// The first attempt is 1.
     package var attempt: UInt32
     /// Whether the node may replace data that it has.

@@ -91,6 +91,8 @@ extension CopyOrder: WireObject {
         try field("address", &address, default: "", "The address of the source.")
         try field(
             "store", &store, "The disk of the node that copies; absent if it has stated none.")
+        try field(
+            "process", &process, "The process that copies; absent if it has stated none.")
         try field("attempt", &attempt, "The number of the attempt, from 1.")
         try field(
             "overwrite", keeping: &overwrites,

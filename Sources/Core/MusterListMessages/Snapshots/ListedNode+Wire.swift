@@ -29,6 +29,7 @@ extension ListedNode: WireObject {
         try field(
             "newestData", &mayHaveNewestData, default: false,
             "Whether it may have writes that no source has.")
+        try field("absentSince", &absentSince, "Since when it is down, suspect or displaced.")
         try field("excluded", &isExcluded, default: false, "Whether it joins only by request.")
         try field(
             "staysByRequest", &staysByRequest, default: false,

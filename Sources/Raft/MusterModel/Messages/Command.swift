@@ -27,6 +27,8 @@ package struct Command: Hashable, Sendable {
     package var address = ""
     /// In a `MemberList`: whether a copy may replace data that the node has; nil for other commands.
     package var overwrites: Bool?
+    /// In a `MemberList`: the process that has to copy; nil if it has no name, and for other commands.
+    package var process: ProcessName?
 
     /// The kind of command.
     package enum Action: Hashable, Sendable {

@@ -18,7 +18,7 @@ extension Command {
             self = command(
                 .syncGroup(source: order.source, scope: .full), order.store, order.address,
                 attempt: order.attempt)
-            overwrites = order.overwrites
+            (overwrites, process) = (order.overwrites, order.process)
         case .addMember(let change):
             self = command(.addMember(as: .voter), change.store, change.address)
             version = change.version

@@ -41,6 +41,8 @@ extension Command: WireObject {
         try field(
             "overwrite", &overwrites,
             "With membership from events: whether a copy may replace data that the node has.")
+        try field(
+            "process", &process, "With membership from events: the process that has to copy.")
     }
 }
 
