@@ -1,30 +1,43 @@
-/// Does the list consist of the nodes that run and want to stay, each with the data?
+/// Has each node that runs and wants to stay become a member with the data?
 struct ConvergenceJudge {
     let history: ClusterHistory
 
-    /// The first difference between the list and the truth; nil if there is none.
-    var difference: String? {
-        let members = history.published.members
-        for (name, node) in history.nodes.sorted(by: { $0.key < $1.key }) {
-            guard let member = members.first(where: { $0.node == name }) else {
-                if node.isRunning && !node.isLeaving { return "\(name) runs, and is no member" }
-                continue
-            }
-            if !node.isRunning { return "\(name) is dead, and still a member" }
-            if !member.isUp { return "\(name) runs, and does not count as up" }
-            if history.plan.hasData && !member.isSynced { return "\(name) is not synced" }
-            let isLastCopy = history.plan.hasData && members.count == 1
-            if node.isLeaving && !isLastCopy { return "\(name) wants to leave, and is a member" }
-        }
-        return nil
+    /// Whether the list is that of the running nodes.
+    var hasConverged: Bool {
+        difference == nil && SilenceJudge(history: history).deadMember == nil
     }
 
     func judge() throws(ListBreach) {
-        if let difference {
-            throw ListBreach(.convergence, "in \(history.plan.name), \(difference)")
-        }
+        if let difference { throw history.breach(.convergence, at: history.end, difference) }
         if let open = history.requests.first(where: { $0.outcome ?? .accepted == .accepted }) {
             throw ListBreach(.convergence, "the request \(open.id) has no final answer")
         }
+    }
+
+    /// The first running process that is not where it should be; nil if there is none.
+    private var difference: String? {
+        let members = history.members
+        for process in history.running {
+            let name = process.name
+            guard let member = members.first(where: { $0.node == name }) else {
+                if process.isLeaving { continue }
+                return "\(name) runs, and is no member"
+            }
+            if history.holder(of: name)?.number != process.number {
+                return "\(process.id) runs as \(name), and does not have that name"
+            }
+            if process.isLeaving {
+                let isLastCopy = history.plan.hasData && members.count == 1
+                if isLastCopy { continue }
+                return "\(name) wants to leave, and is a member"
+            }
+            if history.plan.hasData && !member.isSynced { return "\(name) is not synced" }
+            if !member.isUp { return "\(name) runs, and does not count as up" }
+            // `IdentityJudge` compares these two reasons with the truth.
+            if let reason = member.notReady, !["drained", "unready"].contains(reason) {
+                return "\(name) is not ready: \(reason)"
+            }
+        }
+        return nil
     }
 }

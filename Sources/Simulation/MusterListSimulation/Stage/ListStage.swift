@@ -106,6 +106,13 @@ package final class ListStage {
             && all.allSatisfy { max($0.pausedUntil, $0.cutUntil) <= now && $0.isIdle(on: log) }
     }
 
+    /// What keeps the managers from being settled, in words.
+    var unfinishedWork: [String] {
+        managers.sorted { $0.key < $1.key }.flatMap { number, process in
+            process.unfinishedWork.map { "m\(number): \($0)" }
+        }
+    }
+
     // MARK: Managers
 
     /// The numbers of the managers that run.

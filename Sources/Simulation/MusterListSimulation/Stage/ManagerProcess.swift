@@ -55,6 +55,8 @@ final class ManagerProcess {
         return NewRecord(record.outgoing(), 0)
     }
 
+    var unfinishedWork: [String] { loop.unfinishedWork }
+
     func isReading(_ partition: TopicPartition) -> Bool { reads[partition] != nil }
 
     /// Whether answers or records wait for the next turn.

@@ -25,6 +25,9 @@ package final class ListWorld {
     private var dice: SeededGenerator
     private var managers: ManagerGroup
     private let services: [SimulatedService]
+    private let serviceFaults: [ServiceFaults]
+    /// The times in which an append of a manager was under way although it had failed.
+    private var lateAppends: [ClosedRange<Timestamp>] = []
     /// How many appends of managers go wrong, in thousandths.
     private let appendFaults: Int
     private var narratedCounts: [String: Int] = [:]
@@ -42,6 +45,7 @@ package final class ListWorld {
         services = ["orders", "cache", "jobs"].prefix(1 + dice.pick(3)).map {
             SimulatedService(ClusterPlan(name: $0, &dice), on: stage, seed: dice.next())
         }
+        serviceFaults = services.map { ServiceFaults(of: $0, on: stage) }
         appendFaults = dice.one(of: [0, 20, 100])
         (self.stage, self.dice) = (stage, dice)
     }
@@ -76,6 +80,7 @@ package final class ListWorld {
             for (index, request) in service.history.requests.enumerated() {
                 service.history.requests[index].outcome = answers.outcomes[request.id]
             }
+            service.history.overlaps = managers.handovers + lateAppends
             try service.history.judge()
         }
         try await JournalJudge.judge(stage.log)
@@ -88,9 +93,9 @@ package final class ListWorld {
             try person(service).configure()
         }
         for _ in 0..<3 { try await pass(.seconds(1)) }
-        for service in services {
-            for index in service.nodes.indices where dice.happens(perMille: 700) {
-                service.start(index)
+        for faults in serviceFaults {
+            for name in faults.service.plan.nodes where dice.happens(perMille: 800) {
+                faults.startFirst(name, &dice)
             }
         }
     }
@@ -98,11 +103,17 @@ package final class ListWorld {
     private func playFaults() async throws {
         var appendDice = SeededGenerator(seed: dice.next())
         if only != [] && only != [0] {
-            stage.fate = { [appendFaults] _ in
-                appendDice.happens(perMille: appendFaults)
-                    ? appendDice.one(of: AppendFate.allCases) : .written
+            stage.fate = { [unowned self] topic in
+                guard appendDice.happens(perMille: appendFaults) else { return .written }
+                let fate = appendDice.one(of: AppendFate.allCases)
+                if fate == .late, topic == .members {
+                    lateAppends.append(stage.now...stage.now + .seconds(3))
+                }
+                return fate
             }
-            for service in services { service.copyFailures = 150 }
+            for service in services {
+                (service.copyFailures, service.outbox.partitionChanges) = (150, 200)
+            }
         }
         let end = stage.now + Self.faultPeriod
         var number = 0
@@ -127,20 +138,21 @@ package final class ListWorld {
             for service in services { try service.flush() }
         }
         stage.fate = { _ in .written }
-        for service in services { service.copyFailures = 0 }
+        for service in services { (service.copyFailures, service.outbox.partitionChanges) = (0, 0) }
+        for faults in serviceFaults { faults.dropSteps() }
     }
 
     /// Ends when all lists have stayed right for a while, or when they have had enough time.
     private func converge() async throws {
         tell("the faults end")
-        let hasDefaults = services.contains { $0.plan.setUp != .explicit }
-        let end = stage.now + .seconds(hasDefaults ? 2400 : 600)
+        let hasDefaults = services.contains { [.after, .never].contains($0.plan.setUp) }
+        let end = stage.now + .seconds(hasDefaults ? 2400 : 900)
         var (nextHelp, lastWrong) = (stage.now, stage.now)
         var lastSettled = stage.now
         while stage.now < end {
-            guard try await pass(dice.time(800, 1200)) else { continue }
+            guard try await pass(dice.time(800, 1000)) else { continue }
             lastSettled = stage.now
-            let wrong = services.filter { ConvergenceJudge(history: $0.history).difference != nil }
+            let wrong = services.filter { !ConvergenceJudge(history: $0.history).hasConverged }
             if !wrong.isEmpty { lastWrong = stage.now }
             if stage.now - lastWrong > .seconds(5) { return }
             guard nextHelp <= stage.now else { continue }
@@ -151,7 +163,7 @@ package final class ListWorld {
             }
         }
         if end - lastSettled > .seconds(60) {
-            throw ListBreach(.convergence, "the managers stay busy")
+            throw ListBreach(.convergence, "the managers stay busy: \(stage.unfinishedWork)")
         }
     }
 
@@ -161,11 +173,15 @@ package final class ListWorld {
     @discardableResult
     private func pass(_ duration: Duration) async throws -> Bool {
         try stage.wait(duration)
-        let isSettled = services.allSatisfy(\.hasSentEverything) && stage.isSettled
-        if isSettled { for service in services { service.history.settled.append(stage.now) } }
+        let isDecided = stage.isSettled
+        if isDecided { for service in services { service.outbox.noteDecided() } }
+        let isSettled = isDecided && services.allSatisfy(\.outbox.isEmpty)
+        if isSettled { for service in services { service.rest() } }
         try await managers.work()
-        for service in services {
+        for (service, faults) in zip(services, serviceFaults) {
             try service.work()
+            faults.work()
+            try service.flush()
             guard let narrator else { continue }
             let (name, commands) = (service.plan.name, service.history.published.distinctCommands)
             for command in commands.dropFirst(narratedCounts[name] ?? 0) {
@@ -180,11 +196,13 @@ package final class ListWorld {
 
     /// - Returns: whom the fault concerns, in words.
     private func apply(_ fault: ListFault, _ dice: inout SeededGenerator) async throws -> String {
-        let service = dice.one(of: services)
+        let faults = dice.one(of: serviceFaults)
+        let service = faults.service
         let duration = dice.time(200, dice.one(of: [2000, 10_000, 45_000]))
         switch fault {
         case .node(let fault):
-            return "\(service.plan.name) " + fault.apply(to: service, for: duration, &dice)
+            return "\(service.plan.name) "
+                + (try faults.apply(fault, for: duration, seed: dice.next()))
         case .request: return "\(service.plan.name) " + (try person(service).sendAnyRequest(&dice))
         case .approval:
             try await person(service).approve(&dice)
@@ -194,8 +212,19 @@ package final class ListWorld {
             managers.apply(fault, to: number, for: duration)
             return "m\(number), \(duration.milliseconds) ms"
         case .logAway:
-            stage.logAwayUntil = stage.now + duration
+            takeLogAway(for: duration, &dice)
             return "\(duration.milliseconds) ms"
+        }
+    }
+
+    /// After a long outage, the clients need a while to connect again, as rule 10.15 allows.
+    private func takeLogAway(for duration: Duration, _ dice: inout SeededGenerator) {
+        if stage.isLogAway { return }
+        stage.logAwayUntil = stage.now + duration
+        for service in services {
+            service.history.outages.append(stage.now...stage.logAwayUntil)
+            guard duration > SilenceJudge.gapMin else { continue }
+            service.disconnectedUntil = stage.logAwayUntil + dice.time(0, 5000)
         }
     }
 

@@ -5,6 +5,8 @@ internal import MusterTesting
 /// supervisor and a consumer group do. Each manager learns its share at another time.
 struct ManagerGroup {
     let size: Int
+    /// The times in which two managers may have worked on one partition.
+    private(set) var handovers: [ClosedRange<Timestamp>] = []
     private let stage: ListStage
     private var dice: SeededGenerator
     /// Until when a manager is not restarted, or gets no partitions.
@@ -29,6 +31,7 @@ struct ManagerGroup {
         if let end = overlapEnd, end <= stage.now { (overlapEnd, sharers) = (nil, nil) }
         guard present != sharers else { return }
         sharers = present
+        noteHandover(lasting: .zero)
         let shift = dice.pick(size)
         for (place, number) in present.enumerated() {
             let share = (0..<stage.log.width).filter { (Int($0) + shift) % present.count == place }
@@ -37,6 +40,7 @@ struct ManagerGroup {
     }
 
     mutating func apply(_ fault: ListFault.OfManager, to number: Int, for duration: Duration) {
+        noteHandover(lasting: duration)
         switch fault {
         case .managerCrashesBetweenAppends:
             return stage.crashManager(number, afterAppends: dice.pick(8))
@@ -50,5 +54,9 @@ struct ManagerGroup {
         }
         // The others get its partitions, and nobody tells it.
         absentUntil[number] = stage.now + duration
+    }
+
+    private mutating func noteHandover(lasting duration: Duration) {
+        handovers.append(stage.now...stage.now + duration + .seconds(2))
     }
 }

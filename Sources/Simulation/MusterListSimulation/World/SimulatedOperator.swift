@@ -6,7 +6,7 @@ internal import MusterTesting
 struct SimulatedOperator {
     private static let actions = [
         "hold", "hold", "release", "pause", "resume", "remove", "remove", "add", "add", "cancel",
-        "adopt", "replace", "retry", "extend", "forget",
+        "adopt", "replace", "retry", "extend", "forget", "drain", "drain", "release", "replace",
     ]
 
     let service: SimulatedService
@@ -18,14 +18,16 @@ struct SimulatedOperator {
 
     /// - Returns: the request in words.
     func sendAnyRequest(_ dice: inout SeededGenerator) throws -> String {
-        let (action, node) = (dice.one(of: Self.actions), dice.one(of: service.plan.nodes))
+        let names = service.plan.nodes + history.nodes.keys.sorted()
+        let (action, node) = (dice.one(of: Self.actions), dice.one(of: names))
         let lasting = ListInput.Value.duration(SentRequest.claimLength)
         switch action {
         case "pause": try send(action, ["lasting": lasting])
         case "resume": try send(action)
         case "hold": try send(action, node: node, ["lasting": lasting])
         case "extend": try send(action, node: node, ["by": .duration(.seconds(10))])
-        case "replace": try send(action, node: node, ["newcomer": .text(node)])
+        case "replace":
+            try send(action, node: node, newcomer: dice.one(of: [node, dice.one(of: names)]))
         case "remove", "adopt":
             try send(action, node: node, acceptsLoss: dice.happens(perMille: 200))
         // A tombstone has no `seq`. So readers rely on the record that has ended the membership.
@@ -56,62 +58,86 @@ struct SimulatedOperator {
     // MARK: Help after the faults
 
     func help() throws {
-        let members = history.published.members
-        let dead = members.filter { !history[$0.node].isRunning }
-        let hasData = service.plan.hasData
-        let hasSource = members.contains { $0.isSynced && history[$0.node].isRunning }
-        let isOutage = hasData ? dead.count * 2 > members.count : dead.count == members.count
-        // Rules 10.6 and 10.7.
-        if let member = isOutage ? dead.first : dead.first(where: { $0.isSynced && !hasSource }) {
-            return start(member.node)
-        }
+        if endTwins() { return }
+        if let name = service.needs.protectedMember(history) { return service.start(name) }
+        let (members, running) = (history.members, history.running)
         // Rule 7.6: a cancelled removal does not begin again.
-        for member in dead where wasAsked("cancel", about: member.node) {
+        for member in members
+        where history.wasAsked("cancel", about: member.node)
+            && !running.contains(where: { $0.name == member.node })
+        {
             try send("remove", node: member.node)
         }
-        let waiting = service.nodes.filter { node in
-            node.process != nil && !history[node.name].isLeaving
-                && !members.contains { $0.node == node.name && ($0.isSynced || !hasData) }
+        if let process = running.first(where: isUnknown) {
+            service.stop(process.number)
+            return service.start(process.name)
         }
-        // Rule 10.8: only a `nodeUp` brings a forgotten node back.
-        if let node = waiting.first(where: { history.published.forgotten.contains($0.name) }) {
-            return start(node.name)
+        let hasData = service.plan.hasData
+        let sources = running.filter { history.nodes[$0.name]?.isSynced == true }
+        // Rule 10.16: the last member with confirmed data cannot leave.
+        if hasData, service.plan.dialect.hidesDisks, sources.contains(where: \.isLeaving),
+            let heir = sources.first(where: { !$0.isLeaving })
+        {
+            try send("adopt", node: heir.name)
+        }
+        let waiting = running.filter { process in
+            let record = history.nodes[process.name]
+            return !process.isLeaving && (hasData ? record?.isSynced : record?.isMember) != true
         }
         // Rule 10.1.
-        if hasData, !hasSource, history.published.version > 0, let node = waiting.first {
-            return try send("adopt", node: node.name)
+        if hasData, sources.isEmpty, history.published.version > 0, let process = waiting.first {
+            return try send("adopt", node: process.name)
         }
-        for node in waiting where needsRequest(node) { try send("add", node: node.name) }
+        for process in waiting where needsRequest(process) { try send("add", node: process.name) }
     }
 
-    /// Rules 10.3 and 10.8, and the join policy.
-    private func needsRequest(_ node: ServiceNode) -> Bool {
-        node.process?.hasStatedData == true || service.plan.listed?.contains(node.name) == false
-            || wasAsked("remove", about: node.name) || wasAsked("cancel", about: node.name)
+    /// Rule 10.13: stops the older one of two processes with one name.
+    ///
+    /// - Returns: whether there were any.
+    private func endTwins() -> Bool {
+        let running = history.running
+        let older = running.filter { process in
+            running.contains { $0.name == process.name && $0.number > process.number }
+        }
+        for process in older { service.stop(process.number) }
+        return !older.isEmpty
     }
 
-    private func wasAsked(_ action: String, about node: String) -> Bool {
-        history.requests.contains { $0.action == action && $0.node == node }
+    /// Rules 10.8 and 10.13: only a `nodeUp` brings back a forgotten node, or one that has lost its name.
+    private func isUnknown(_ process: ProcessHistory) -> Bool {
+        guard let holder = history.holder(of: process.name) else {
+            return history.published.forgotten.contains(process.name)
+        }
+        let mayBeGivenUp =
+            process.hasTwin || !process.isUndisturbed(until: history.end)
+            || history.wasAsked("forget", about: process.name)
+        return holder.number != process.number && mayBeGivenUp
     }
 
-    private func start(_ node: String) {
-        if let index = service.plan.nodes.firstIndex(of: node) { service.start(index) }
+    /// Rules 10.3, 10.8 and 10.20, and the join policy.
+    private func needsRequest(_ process: ProcessHistory) -> Bool {
+        history.processes.contains { other in
+            other.name == process.name ? other.hasStatedData : other.disk == process.disk
+        } || service.plan.listed?.contains(process.name) == false
+            || history.wasAsked("remove", "cancel", "replace", about: process.name)
     }
 
     /// Nothing is sent while the log is away.
     private func send(
-        _ action: String, node: String = "", acceptsLoss: Bool = false,
+        _ action: String, node: String = "", newcomer: String? = nil, acceptsLoss: Bool = false,
         _ fields: [String: ListInput.Value] = [:]
     ) throws {
         if stage.isLogAway { return }
         var fields = fields
         if !node.isEmpty && action != "approve" { fields["node"] = .text(node) }
+        fields["newcomer"] = newcomer.map(ListInput.Value.text)
         if action == "add" { fields["role"] = .text("voter") }
         if acceptsLoss { fields["overrides"] = .list([.text("protected")]) }
         let id = "\(service.plan.name)-\(history.requests.count + 1)"
         try stage.append(ListInput(request: action, in: service.plan.name, id: id, fields))
         service.history.requests.append(
             SentRequest(
-                id: id, action: action, node: node, acceptsLoss: acceptsLoss, sent: stage.now))
+                id: id, action: action, node: node, newcomer: newcomer, acceptsLoss: acceptsLoss,
+                sent: stage.now))
     }
 }

@@ -3,206 +3,273 @@ internal import MusterTesting
 
 /// The nodes of one cluster and their watcher. They behave as the guide "Publish events" says, and
 /// note the truth in a `ClusterHistory`.
-///
-/// Each name has one machine, one address and at most one process. Events whose order matters go to
-/// the partition of the cluster.
 final class SimulatedService {
+    /// The longest time between two calls of `work`.
+    static let stepMax = Duration.milliseconds(1000)
+
     var history: ClusterHistory
     /// How many copies fail without a cause, in thousandths.
     var copyFailures = 0
-    private(set) var nodes: [ServiceNode]
+    var outbox: Outbox
+    /// Until when the clients have not connected again after an outage of the log.
+    var disconnectedUntil = Timestamp.zero
+    private(set) var needs = NeedForHelp()
 
     private let stage: ListStage
     private var dice: SeededGenerator
-    private var outbox = Outbox()
+    private var data = SharedData()
+    /// By process, while it runs.
+    private var copiers: [Int: Copier] = [:]
+    private var unready: Set<Int> = []
+    /// The dead processes for which the watcher has not sent `nodeDown` yet. Without a time, it does so only
+    /// when a person asks about the node.
+    private var obituaries: [(process: Int, due: Timestamp?)] = []
+    /// The newest record of each node.
+    private var records: [String: PublishedNode] = [:]
+    private var readRecordCount = 0
     private var readCommandCount = 0
     private var eventCount = 0
-    private var diskCount = 0
 
     init(_ plan: ClusterPlan, on stage: ListStage, seed: UInt64) {
         history = ClusterHistory(plan: plan)
-        nodes = plan.nodes.map { ServiceNode(name: $0) }
         self.stage = stage
         dice = SeededGenerator(seed: seed)
+        outbox = Outbox(seed: dice.next())
     }
 
     var plan: ClusterPlan { history.plan }
 
-    /// Whether the log has all events so far.
-    var hasSentEverything: Bool { outbox.waiting.isEmpty }
+    func isCopying(_ process: Int) -> Bool { copiers[process]?.isCopying == true }
+
+    /// Notes that everything is decided and published.
+    func rest() {
+        read()
+        let forgotten = history.published.forgotten
+        let nodes = forgotten.isEmpty ? records : records.filter { !forgotten.contains($0.key) }
+        let rest = ClusterHistory.Rest(at: stage.now, nodes: nodes)
+        history.rests.append(rest)
+        needs.follow(history)
+        data.follow(rest, &history)
+        for process in history.running
+        where history.disks[process.disk].content.owner == process.name {
+            copiers[process.number]?.dropOrders()
+        }
+    }
 
     /// Lets each node do what is due.
     func work() throws {
-        history.end = stage.now
-        if !stage.isLogAway { readCommands() }
-        for index in nodes.indices {
-            continueCopy(index)
-            if let (due, event) = nodes[index].obituary, due <= stage.now { report(index, event) }
+        read()
+        for process in history.running { continueCopy(process.number) }
+        data.share(&history)
+        for (process, due) in obituaries {
+            let name = history.processes[process].name
+            let isAsked = history.requests.contains { $0.node == name || $0.newcomer == name }
+            if due.map({ $0 <= stage.now }) ?? isAsked { report(process) }
         }
         try flush()
-        for index in nodes.indices where plan.sendsHeartbeats { try beat(index) }
+        for process in history.running { try beat(process) }
     }
 
-    func flush() throws { try outbox.flush(to: stage, &history) }
+    func flush() throws {
+        if disconnectedUntil <= stage.now { try outbox.flush(to: stage, &history) }
+    }
 
-    // MARK: The life of a node
+    // MARK: The life of a process
 
-    /// Starts a node. If it runs, it first dies without a word.
-    func start(_ index: Int, losingDisk: Bool = false) {
-        let name = nodes[index].name
-        // Muster cannot notice a lost disk without one of these fields.
-        if nodes[index].disk == nil || losingDisk && (plan.statesBlank || plan.statesProcess) {
-            insertDisk(index)
+    /// - Returns: the number of the process.
+    @discardableResult
+    func start(_ name: String, on machine: Machine, isReady: Bool = true) -> Int {
+        let number = history.processes.count
+        history.disks[machine.disk].startCount += 1
+        var process = ProcessHistory(
+            number: number, name: name, address: machine.address, disk: machine.disk,
+            start: history.disks[machine.disk].startCount, started: stage.now)
+        for earlier in history.processes(of: name) {
+            if earlier.isRunning {
+                (process.hasTwin, history.processes[earlier.number].hasTwin) = (true, true)
+            }
+            if plan.dialect.hidesDisks {
+                for disk in [earlier.disk, machine.disk] {
+                    history.disks[disk].change(at: stage.now) { $0.isVouchedFor = false }
+                }
+            }
+            // Such a `nodeDown` would count for the new process.
+            if !plan.dialect.tellsApart(earlier, process) {
+                obituaries.removeAll { $0.process == earlier.number }
+            }
         }
-        nodes[index].disk?.startCount += 1
-        let isBlank = nodes[index].disk?.isBlank ?? true
-        nodes[index].process = ServiceNode.Run(
-            started: stage.now, hasStatedData: plan.statesBlank && !isBlank,
-            nextHeartbeat: stage.now + plan.heartbeatInterval)
-        (history[name].isRunning, history[name].isLeaving) = (true, false)
-        // Without `start`, a late `nodeDown` would count for the new process.
-        if !plan.statesProcess { nodes[index].obituary = nil }
+        history.processes.append(process)
+        copiers[number] = Copier(process: number)
+        if !isReady { unready.insert(number) }
+        announce(number, statesBlank: plan.dialect.statesBlank)
+        data.share(&history)
+        return number
+    }
 
-        var fields: [String: ListInput.Value] = ["address": .text("\(name):7000")]
-        if plan.statesBlank { fields["blank"] = .flag(isBlank) }
+    /// Starts a node on its usual machine.
+    func start(_ name: String) {
+        let machine = history.usualMachine(of: name)
+        start(name, on: machine)
+    }
+
+    /// Ends a process. Its `nodeDown` follows after the delay.
+    func stop(_ process: Int, reportedAfter delay: Duration = .zero) {
+        guard end(process) else { return }
+        if delay == .zero {
+            report(process)
+        } else {
+            obituaries.append((process, stage.now + delay))
+        }
+    }
+
+    /// Ends a process without a word if its silence will show that, and otherwise like `stop`.
+    func kill(_ process: Int, reportedAfter delay: Duration) {
+        let dying = history.processes[process]
+        guard plan.isWatched(dying.name), !dying.heartbeats.isEmpty else {
+            return stop(process, reportedAfter: delay)
+        }
+        end(process, isReported: false)
+    }
+
+    /// Ends a newcomer, which the watcher overlooks.
+    func abandon(_ process: Int) {
+        if end(process) { obituaries.append((process, nil)) }
+    }
+
+    func leave(_ process: Int) {
+        history.processes[process].isLeaving = true
+        copiers[process]?.dropOrders()
+        send("nodeLeaving", about: process, signals: [.leaving])
+    }
+
+    func changeReadiness(_ process: Int) {
+        if unready.remove(process) != nil {
+            return send("nodeReady", about: process, signals: [.ready])
+        }
+        unready.insert(process)
+        send("nodeUnready", about: process, ["reason": .text("busy")], signals: [.unready])
+    }
+
+    /// The watcher says that a running process is down. Only its heartbeats can correct that.
+    func slander(_ process: Int) { send("nodeDown", about: process, signals: [.down]) }
+
+    /// Sends a message about a process with a new id, long after its time.
+    func sendLate(_ name: String, about process: Int) throws {
+        let earlier = history.processes[process]
+        if name == "heartbeat" {
+            if !stage.isLogAway { try stage.append(event(name, about: earlier)) }
+            return
+        }
+        // Without `process`, `blank: true` would mean that the node counts its starts anew.
+        let wasBlank = history.disks[earlier.disk].content(at: earlier.started).kind == .empty
+        let statesBlank = plan.dialect.statesBlank && (!wasBlank || plan.dialect.namesProcess)
+        let fields =
+            name == "nodeUp" ? profile(of: earlier, blank: statesBlank ? wasBlank : nil) : [:]
+        send(name, about: process, fields)
+    }
+
+    @discardableResult
+    private func end(_ process: Int, isReported: Bool = true) -> Bool {
+        guard history.processes[process].isRunning else { return false }
+        history.processes[process].ended = stage.now
+        copiers[process] = nil
+        data.noteDeath(of: process, isReported: isReported)
+        return true
+    }
+
+    private func report(_ process: Int) {
+        obituaries.removeAll { $0.process == process }
+        send("nodeDown", about: process, signals: [.down])
+    }
+
+    // MARK: Messages
+
+    private func announce(_ number: Int, statesBlank: Bool) {
+        let process = history.processes[number]
+        let isBlank = history.disks[process.disk].content.kind == .empty
+        if statesBlank && !isBlank { history.processes[number].hasStatedData = true }
+        var fields = profile(of: process, blank: statesBlank ? isBlank : nil)
+        let isReady = !unready.contains(number)
+        if !isReady { fields["ready"] = .flag(false) }
+        send("nodeUp", about: number, fields, signals: [.up, isReady ? .ready : .unready])
+    }
+
+    private func profile(of process: ProcessHistory, blank: Bool?) -> [String: ListInput.Value] {
+        var fields: [String: ListInput.Value] = [:]
+        fields["blank"] = blank.map(ListInput.Value.flag)
+        if plan.dialect.statesAddress { fields["address"] = .text(process.address) }
+        if plan.dialect.statesLabels { fields["labels"] = .object(["pod": .text(process.id)]) }
+        if plan.sendsHeartbeats(process.name) {
+            fields["lease"] = plan.dialect.lease.map(ListInput.Value.duration)
+        }
         if plan.setUp != .explicit && !plan.hasData { fields["keepsData"] = .flag(false) }
-        outbox.add(.init(event: event("nodeUp", index, fields), node: name, signal: .up))
+        return fields
     }
 
-    /// Ends the process. The `nodeDown` follows after the delay; nil: never.
-    func stop(_ index: Int, reportedAfter delay: Duration?) {
-        guard nodes[index].process != nil else { return }
-        nodes[index].process = nil
-        history[nodes[index].name].isRunning = false
-        nodes[index].obituary = delay.map { (stage.now + $0, event("nodeDown", index)) }
+    /// A heartbeat goes out early if the next step could be too late for it.
+    private func beat(_ process: ProcessHistory) throws {
+        let now = stage.now
+        guard plan.sendsHeartbeats(process.name), process.announced != nil, !stage.isLogAway,
+            disconnectedUntil <= now, !process.mutes.contains(where: { $0.contains(now) }),
+            now + Self.stepMax > (process.heartbeats.last ?? .zero) + plan.heartbeatInterval
+        else { return }
+        try stage.append(event("heartbeat", about: process))
+        history.processes[process.number].heartbeats.append(now)
     }
 
-    func leave(_ index: Int) {
-        guard nodes[index].process != nil else { return }
-        history[nodes[index].name].isLeaving = true
-        outbox.add(
-            .init(event: event("nodeLeaving", index), node: nodes[index].name, signal: .leaving))
+    private func send(
+        _ name: String, about process: Int, _ fields: [String: ListInput.Value] = [:],
+        signals: [ProcessHistory.Signal] = []
+    ) {
+        let event = event(name, about: history.processes[process], fields)
+        outbox.add(Outbox.Entry(event: event, process: process, signals: signals))
     }
 
-    func mute(_ index: Int, for duration: Duration) {
-        nodes[index].mutedUntil = stage.now + duration
-    }
-
-    /// The watcher says that a running node is down. Only its heartbeats can correct that.
-    func slander(_ index: Int) {
-        guard plan.sendsHeartbeats, nodes[index].process != nil else { return }
-        outbox.add(.init(event: event("nodeDown", index), node: nodes[index].name, signal: .down))
-    }
-
-    /// Sends an earlier event again, with its id.
-    func repeatEvent() {
-        guard !outbox.sent.isEmpty else { return }
-        var (sent, entry) = dice.one(of: outbox.sent)
-        entry.signal = nil
-        // On another partition, it could otherwise overtake the events before its original.
-        if sent < history.settled.last ?? .zero, dice.happens(perMille: 500) {
-            entry.takesOtherPartition = true
-        }
-        outbox.add(entry)
-    }
-
-    private func insertDisk(_ index: Int) {
-        let name = nodes[index].name
-        let hasOwnData = nodes[index].disk == nil && plan.statesBlank && dice.happens(perMille: 200)
-        diskCount += 1
-        nodes[index].disk = ServiceNode.Disk(
-            number: diskCount, created: stage.now, content: diskCount, isBlank: !hasOwnData)
-        history[name].contents.append((stage.now, diskCount))
-        if hasOwnData { history[name].ownContent = diskCount }
-    }
-
-    private func report(_ index: Int, _ obituary: ListInput) {
-        let isLate = nodes[index].process != nil
-        nodes[index].obituary = nil
-        outbox.add(
-            .init(
-                event: obituary, node: nodes[index].name, signal: isLate ? nil : .down,
-                takesOtherPartition: isLate && dice.happens(perMille: 500)))
-    }
-
-    private func beat(_ index: Int) throws {
-        guard let due = nodes[index].process?.nextHeartbeat, due <= stage.now else { return }
-        nodes[index].process?.nextHeartbeat = due + plan.heartbeatInterval
-        guard !stage.isLogAway, nodes[index].mutedUntil <= stage.now else { return }
-        try stage.append(event("heartbeat", index))
-        history[nodes[index].name].signals.append((stage.now, .heartbeat))
-    }
-
-    private func event(_ name: String, _ index: Int, _ fields: [String: ListInput.Value] = [:])
-        -> ListInput
-    {
-        var fields = fields
-        if plan.statesProcess, let disk = nodes[index].disk {
-            let digits = String(disk.number, radix: 16)
-            fields["store"] = .text(String(repeating: "0", count: 32 - digits.count) + digits)
-            fields["start"] = .number(disk.startCount)
-        }
+    private func event(
+        _ name: String, about process: ProcessHistory, _ fields: [String: ListInput.Value] = [:]
+    ) -> ListInput {
         eventCount += 1
         return ListInput(
-            event: name, of: nodes[index].name, in: plan.name, id: "e\(eventCount)", fields)
+            event: name, of: process.name, in: plan.name, id: "e\(eventCount)",
+            fields.merging(plan.dialect.fields(naming: process)) { $1 })
     }
 
-    // MARK: Commands
+    // MARK: What the nodes read
 
-    private func readCommands() {
+    private func read() {
+        history.end = stage.now
+        if stage.isLogAway { return }
         history.published = stage.published(plan.name)
+        for record in history.published.nodeRecords[readRecordCount...]
+        where record.seq >= records[record.node]?.seq ?? 0 {
+            records[record.node] = record
+        }
+        readRecordCount = history.published.nodeRecords.count
+
         let commands = history.published.commands
         for command in commands[readCommandCount...] {
-            guard let index = plan.nodes.firstIndex(of: command.node),
-                let process = nodes[index].process, process.started < command.appended,
-                nodes[index].process?.seenCommands.insert(command.id).inserted == true
-            else { continue }
-            switch command.action {
-            case "syncGroup":
-                nodes[index].process?.copies.append(
-                    commands.first { $0.id == command.id } ?? command)
-            case "addMember" where command.version == 1: nodes[index].disk?.isBlank = false
-            case "removeMember" where history[command.node].isLeaving:
-                stop(index, reportedAfter: .zero)
-            default: break
+            for process in history.running
+            where process.name == command.node && process.started < command.appended {
+                if command.action == "syncGroup" && !process.isLeaving {
+                    let first = commands.first { $0.id == command.id } ?? command
+                    copiers[process.number]?.receive(first, by: process)
+                } else if command.action == "removeMember" && process.isLeaving {
+                    stop(process.number)
+                }
             }
         }
         readCommandCount = commands.count
     }
 
-    private func continueCopy(_ index: Int) {
-        guard let process = nodes[index].process, let copy = process.copies.first else { return }
-        guard let end = process.copyEnd else {
-            nodes[index].process?.copyEnd =
-                stage.now + dice.time(0, dice.one(of: [500, 3000, 12_000]))
-            return
+    private func continueCopy(_ process: Int) {
+        func fields(_ command: String) -> [String: ListInput.Value] {
+            plan.dialect.statesCommand ? ["command": .text(command)] : [:]
         }
-        guard end <= stage.now else { return }
-        nodes[index].process?.copies.removeFirst()
-        nodes[index].process?.copyEnd = nil
-
-        let name = nodes[index].name
-        let content = dice.happens(perMille: copyFailures) ? nil : content(servedFor: copy)
-        if let content {
-            nodes[index].disk?.content = content
-            nodes[index].disk?.isBlank = false
-            history[name].contents.append((stage.now, content))
-            history[name].finishedCopies.append((stage.now, content))
+        switch copiers[process]?.work(&history, failures: copyFailures, &dice) {
+        case .synced(let command): send("synced", about: process, fields(command))
+        case .failed(let command): send("syncFailed", about: process, fields(command))
+        case .hasData: announce(process, statesBlank: true)
+        case nil: break
         }
-        let fields: [String: ListInput.Value] =
-            plan.statesCommand ? ["command": .text(copy.id)] : [:]
-        outbox.add(
-            .init(
-                event: event(content == nil ? "syncFailed" : "synced", index, fields), node: name,
-                takesOtherPartition: plan.statesCommand && dice.happens(perMille: 200)))
-    }
-
-    /// A source serves whatever it has, so that a wrong source leads to wrong data. The exception is a
-    /// disk of which the manager could not know when it chose the source.
-    private func content(servedFor copy: PublishedCommand) -> Int? {
-        guard let source = nodes.first(where: { $0.name == copy.source }), source.process != nil,
-            let disk = source.disk, disk.created < history.window(of: copy).lowerBound
-        else { return nil }
-        return disk.content
     }
 }

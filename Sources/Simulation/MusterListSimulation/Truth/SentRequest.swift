@@ -9,9 +9,14 @@ package struct SentRequest: Sendable {
     package let action: String
     /// Empty if the request is about the cluster.
     package let node: String
+    /// The node after `--with`; nil unless it is a `replace`.
+    let newcomer: String?
     /// Whether it has `--risk-protected`.
     package var acceptsLoss: Bool
     package let sent: Timestamp
     /// Nil until the journal is read at the end of the run.
     package var outcome: JournalAnswers.Outcome?
+
+    /// Whether it tells a member to copy the data again.
+    var discardsData: Bool { newcomer == node }
 }
