@@ -106,8 +106,12 @@ enum GoldenListMessages {
     }()
 
     private static let disk = Identifier(high: 3, low: 4)
-    private static let order = CopyOrder(
-        source: Sample.n2, address: "n2:80", store: disk, attempt: 2, overwrites: false)
+    private static let order = {
+        var order = CopyOrder(
+            source: Sample.n2, address: "n2:80", store: disk, attempt: 2, overwrites: false)
+        order.process = ProcessName(unchecked: "pod-1")
+        return order
+    }()
     private static let change = MemberChange(
         version: MembershipVersion(4), store: disk, address: "n1:80")
     private static let failure = CopyFailure(
@@ -157,6 +161,7 @@ enum GoldenListMessages {
         (node.isSaidToBeDown, node.heartbeatKind, node.rival) = (true, .marked, rival)
         (node.displacement, node.replacement, node.drains[nil]) = (displacement, replacement, claim)
         (node.isDataGivenUp, node.isDataUnconfirmed, node.mayHaveNewestData) = (true, true, true)
+        node.absentSince = Sample.time(1)
         (node.liveness, node.seenUp, node.leavingSince) = (.down, Sample.time(2), Sample.time(3))
         (node.memberSince, node.isSynced, node.isExcluded, node.staysByRequest) = (
             change.version, true, true, true
