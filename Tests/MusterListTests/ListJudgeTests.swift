@@ -157,7 +157,7 @@ import Testing
         (record.seq, record.liveness, record.appended) = (.max, "suspect", history.end)
         history.published.nodeRecords.append(record)
         expect(.silence, "is dead, and a member")
-        history.outages = [(history.end - .seconds(21))...(history.end - .seconds(1))]
+        history.outages = [(history.end - .seconds(25))...(history.end - .seconds(1))]
         expect(.silence, "is suspect, and was not silent")
     }
 

@@ -66,7 +66,7 @@ struct ListRecordTests {
             switch event {
             case .node(_, .standing): return nil
             case .node(let node, .copyOrdered(var order)):
-                order.overwrites = true
+                (order.overwrites, order.process) = (true, nil)
                 return .node(node, .copyOrdered(order))
             default: return event
             }

@@ -168,7 +168,7 @@ struct SilenceJudge {
                 continue
             }
             let begin = gaps.reduce(last + history.plan.lease * leases) { begin, gap in
-                guard gap.lowerBound + Self.gapMin < begin, last < gap.upperBound else {
+                guard gap.lowerBound + history.plan.lease / 2 < begin, last < gap.upperBound else {
                     return begin
                 }
                 return begin + (gap.upperBound - max(gap.lowerBound, last))
