@@ -110,6 +110,12 @@ private struct PublishedNode: ResultObject {
         .init("watched", "whether that list takes its silence as a failure", .wide) {
             $0.listed?.isWatched
         }.unlessAllLackIt,
+        .init("members", "the number of its members when the record was written", .hidden) {
+            $0.listed?.memberCount
+        },
+        .init("outage", "whether more of them were then missing than up", .hidden) {
+            $0.listed?.hasOutage
+        },
         .init("founded", "when that list was founded", .hidden) { $0.listed?.founded },
         .init("rival", "another process that waits for the name of the node", .hidden) { row in
             row.listed?.rival.map { RivalView($0.mark, isRefused: $0.isRefused) }
