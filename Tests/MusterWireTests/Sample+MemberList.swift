@@ -43,9 +43,11 @@ extension Sample {
             .memberRemoved(announcement(.removeMember), why: .leave),
             .announced(MembershipVersion(4)), .raftReported(n3), .confirmed,
         ]
+        // Labels may have any key, so they have no unknown members. Only format 2 stores them.
+        let standings = [.restated(NodeProfile())] + GoldenListMessages.standingChanges.dropFirst()
         return [.cluster(.policyConfigured(listPatch.applied(to: Policy())))]
             + events.map(Event.list)
-            + GoldenListMessages.standingChanges.map { .list(.standing(n3, $0)) }
+            + standings.map { .list(.standing(n3, $0)) }
     }()
 
     static let listState: ClusterState = {

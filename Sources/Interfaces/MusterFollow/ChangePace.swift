@@ -17,6 +17,7 @@ package struct ChangePace: Sendable {
     /// When the waiting changes go out; nil if there are none. All times are monotonic.
     package var due: Duration? { limit.map { min($0, (lastChange ?? $0) + Self.quiet) } }
 
+    /// Follows each new list.
     package mutating func noteChange(at now: Duration) {
         defer { lastChange = now }
         guard let lastChange, now - lastChange < Self.quiet else {
@@ -28,5 +29,6 @@ package struct ChangePace: Sendable {
         wait = min(wait * 2, Self.waitMax)
     }
 
+    /// All waiting changes have gone out.
     package mutating func noteSent() { limit = nil }
 }

@@ -45,6 +45,7 @@ package struct Delivery: Sendable {
 
     package init(_ settings: Settings) { self.settings = settings }
 
+    /// Returns when the commands have ended. After a failure, call it again with this list or a newer one.
     package mutating func deliver(_ list: Endpoints) async -> Outcome {
         var outcome = Outcome()
         if let path = settings.file {

@@ -59,6 +59,7 @@ package struct Follower: Sendable {
             (ofSilence, ofList, ofFailure) = (Notices(say), Notices(say), Notices(say))
         }
 
+        /// Says what is new after a delivery.
         package mutating func update(_ list: Endpoints, _ outcome: Delivery.Outcome) {
             let silence: EscapedText =
                 "most members are silent, so the silent ones stay in the list"

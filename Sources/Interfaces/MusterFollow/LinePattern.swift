@@ -45,6 +45,7 @@ package struct LinePattern: Sendable {
         parts.append(.text(String(rest)))
     }
 
+    /// The line has no line end.
     package func line(for member: Endpoints.Endpoint) throws(Unfit) -> String {
         var line = ""
         for part in parts {

@@ -4,7 +4,8 @@ package import MusterRuntime
 
 /// The form in which others read the members that should get traffic.
 package enum ListFormat: Sendable {
-    case lines(LinePattern)
+    /// - Parameter head: the lines before those of the members.
+    case lines(LinePattern, head: [String] = [])
     case json
     /// For Prometheus' `file_sd` and `http_sd`.
     case prometheus
@@ -18,6 +19,7 @@ package enum ListFormat: Sendable {
         package var omissions: [EscapedText] = []
     }
 
+    /// The same list gives the same text.
     package func render(_ list: Endpoints) -> Rendered {
         var rendered = Rendered()
         func each<Item>(_ item: (Endpoints.Endpoint) throws(LinePattern.Unfit) -> Item) -> [Item] {
@@ -34,7 +36,8 @@ package enum ListFormat: Sendable {
         }
         let text =
             switch self {
-            case .lines(let pattern): each(pattern.line).map { $0 + "\n" }.joined()
+            case .lines(let pattern, let head):
+                (head + each(pattern.line)).map { $0 + "\n" }.joined()
             case .json: JSONRendering.line(Self.object(list, members: each(Self.object))) + "\n"
             case .prometheus:
                 JSONRendering.line(

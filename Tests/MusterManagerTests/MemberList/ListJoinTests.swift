@@ -103,7 +103,9 @@ import Testing
         var world = try await ListWorld(members: ["n1", "n2"]) {
             $0.concurrentSyncsPerSourceMax = 2
         }
-        try await world.send(.nodeUp, "n1") { $0.store = Identifier(high: 1, low: 1) }
+        try await world.send(.nodeUp, "n1") {
+            ($0.store, $0.blank) = (Identifier(high: 1, low: 1), false)
+        }
         try await world.send(.nodeUp, "n3")
         #expect(["n1", "n3"].map(world.source) == [nil, "n1"])
         try await world.send(.nodeUp, "n1") { $0.store = Identifier(high: 2, low: 2) }

@@ -8,6 +8,11 @@ struct ListModel {
     private(set) var copies: [String: String] = [:]
     private var up: Set<String> = []
     private var synced: Set<String> = []
+    private var unconfirmed: Set<String> = []
+    private var withNewestData: Set<String> = []
+    private var downSince: [String: Int] = [:]
+    /// How many members are down that no added or returning one has made up for.
+    private var unreplacedCount = 0
     private var leaving: Set<String> = []
     private var withOwnData: Set<String> = []
     private var excluded: Set<String> = []
@@ -17,20 +22,44 @@ struct ListModel {
     init(hasData: Bool) { self.hasData = hasData }
 
     mutating func nodeUp(_ node: String, blank: Bool?) {
-        up.insert(node)
+        if hasData && synced.contains(node) { noteData(of: node, blank: blank) }
+        let hasReturned = up.insert(node).inserted && members.contains(node)
+        if hasReturned { countUnreplaced(-1) }
         leaving.remove(node)
-        (copies[node], deadlines[node]) = (nil, nil)
+        withNewestData.remove(node)
+        (copies[node], deadlines[node], downSince[node]) = (nil, nil, nil)
+        copies = copies.filter { $0.value != node }
         if blank == false { withOwnData.insert(node) }
         if blank == true { withOwnData.remove(node) }
-        if blank == true && hasData { synced.remove(node) }
     }
 
-    mutating func nodeDown(_ node: String) { up.remove(node) }
+    private mutating func noteData(of node: String, blank: Bool?) {
+        if blank == nil { unconfirmed.insert(node) } else { unconfirmed.remove(node) }
+        guard blank == true else { return }
+        let hadNewestData = withNewestData.contains(node) || sources == [node]
+        synced.remove(node)
+        guard hadNewestData else { return }
+        let earlier = downSince.filter { $0.value <= downSince[node] ?? now }.keys
+        withNewestData.formUnion(synced.intersection(earlier))
+    }
+
+    mutating func nodeDown(_ node: String) {
+        if hasData && sources == [node] { withNewestData.insert(node) }
+        guard up.remove(node) != nil else { return }
+        downSince[node] = now
+        if members.contains(node) { countUnreplaced(1) }
+    }
+
     mutating func nodeLeaving(_ node: String) { leaving.insert(node) }
-    mutating func nodeSynced(_ node: String) { if copies[node] != nil { admit(node) } }
+
+    mutating func nodeSynced(_ node: String) {
+        guard let source = copies[node] else { return }
+        admit(node)
+        if unconfirmed.contains(source) { unconfirmed.insert(node) }
+    }
 
     mutating func operatorRemoves(_ member: String) {
-        if isLastCopy(member) { return }
+        if isNeeded(member) { return }
         remove(member)
         excluded.insert(member)
     }
@@ -43,13 +72,13 @@ struct ListModel {
             if announcements.isEmpty || !hasData {
                 admit(node)
             } else if members.contains(node) || !withOwnData.contains(node) {
-                copies[node] = sources.min()
+                copies[node] = sources.subtracting(unconfirmed).min() ?? sources.min()
             }
         }
         for node in members.sorted() {
-            let isBlocked = up.contains(node) || isOutage || isLastCopy(node)
+            let isBlocked = up.contains(node) || isOutage || isNeeded(node)
             deadlines[node] = isBlocked ? nil : deadlines[node] ?? now + 60
-            let goes = leaving.contains(node) ? !isLastCopy(node) : deadlines[node] ?? .max <= now
+            let goes = leaving.contains(node) ? !isNeeded(node) : deadlines[node] ?? .max <= now
             if goes { remove(node) }
         }
         if announcements.count > count { settle() }
@@ -58,24 +87,35 @@ struct ListModel {
     private var sources: Set<String> { synced.intersection(up) }
 
     private var isOutage: Bool {
-        let down = members.count { !up.contains($0) }
-        return hasData ? down * 2 > members.count : down == members.count
+        let upCount = members.count(where: up.contains)
+        return upCount == 0 || unreplacedCount > upCount
     }
 
-    private func isLastCopy(_ node: String) -> Bool {
-        hasData && synced.contains(node) && sources.isSubset(of: [node])
+    /// Without data, only silence makes a member missing, and these histories have no heartbeats.
+    private mutating func countUnreplaced(_ change: Int) {
+        let missingCount = hasData ? members.count { !up.contains($0) } : 0
+        unreplacedCount = max(0, min(unreplacedCount + change, missingCount))
+    }
+
+    private func isNeeded(_ node: String) -> Bool {
+        let equals = unconfirmed.contains(node) ? sources : sources.subtracting(unconfirmed)
+        return hasData && synced.contains(node)
+            && (equals.isSubset(of: [node]) || withNewestData.contains(node))
     }
 
     private mutating func admit(_ node: String) {
         synced.insert(node)
         if members.contains(node) { return }
         members.append(node)
+        countUnreplaced(-1)
         announcements.append("addMember \(node) \(announcements.count + 1)")
     }
 
     private mutating func remove(_ node: String) {
         members.removeAll { $0 == node }
         synced.remove(node)
+        unconfirmed.remove(node)
+        countUnreplaced(0)
         announcements.append("removeMember \(node) \(announcements.count + 1)")
     }
 }

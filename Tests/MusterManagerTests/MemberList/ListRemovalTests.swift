@@ -25,7 +25,9 @@ import Testing
         if !hasManager { world.manager.kill() }
         for (kind, names) in [(LifecycleEvent.Kind.nodeDown, five), (.nodeUp, ["n1", "n2"])] {
             for name in names {
-                world.append(.fact(.lifecycle(LifecycleEvent(kind, of: name.node))))
+                var event = LifecycleEvent(kind, of: name.node)
+                event.blank = false
+                world.append(.fact(.lifecycle(event)))
             }
             if hasManager { try await world.settle() }
             world.manager.now = world.manager.now + .seconds(3600)
@@ -35,7 +37,8 @@ import Testing
         try await world.wait(59)
         #expect(world.members == five)
         try await world.wait(1)
-        #expect(world.members == ["n1", "n2", "n3"])
+        // n5 has run last, and may have the newest data.
+        #expect(world.members == ["n1", "n2", "n3", "n5"])
     }
 
     @Test func `without data, the dead go one delay after any node is up`() async throws {
@@ -98,8 +101,10 @@ import Testing
         try world.verify()
     }
 
-    @Test func `by default neither silence nor heartbeats nor an opinion decide`() async throws {
-        var world = try await ListWorld(members: five)
+    @Test func `by events alone, neither silence nor heartbeats nor an opinion decide`()
+        async throws
+    {
+        var world = try await ListWorld(members: five) { $0.liveness = .events }
         world.append(
             .fact(
                 .nodeReportedDown(
@@ -151,6 +156,6 @@ import Testing
             try await world.wait(5, beating: "w1")
             #expect(world.state(of: etcd).policy != nil && world.state(of: etcd).blind == nil)
         }
-        #expect(world.members == ["w1"])
+        #expect(world.state.nodes.values.count { $0.liveness == .down } == 8)
     }
 }

@@ -39,6 +39,7 @@ def start_haproxy(web: Web) -> int:
     (folder / "haproxy.cfg").write_text(f"""
         defaults
             mode http
+            balance roundrobin
             retries 0
             timeout connect 30s
             timeout client 30s
@@ -46,11 +47,10 @@ def start_haproxy(web: Web) -> int:
         frontend web
             bind 127.0.0.1:{port}
             default_backend web
-        backend web
-            balance roundrobin
 """)
     haproxy = f"/usr/sbin/haproxy -f {folder}/haproxy.cfg"
-    options = ["--each", "    server {node} {address}", "--to", folder / "web.cfg", "--validate", f'{haproxy} -c -q -f "$MUSTER_LIST_FILE"']
+    options = ["--head", "backend web", "--each", "    server {node} {address}", "--to", f"{folder}/web.cfg",
+               "--validate", f'{haproxy} -c -q -f "$MUSTER_LIST_FILE"']
     web.run("follow", "--once", *options)
     web.start("haproxy", [*haproxy.split(), "-f", folder / "web.cfg", "-W", "-db"])
     wait_until_it_listens(port)

@@ -60,7 +60,7 @@ extension ListRequest {
             .change(node, .add(role: role == .voter ? nil : role, store: wipe))
         case .replace(let node, let successor) where successor == node: .change(node, .copyAgain)
         case .replace(let node, let successor?): .replace(node, with: successor)
-        case .replace: onlyForRaft("name the node that takes its place")
+        case .replace: onlyForRaft("it needs --with, which names the node that takes its place")
         case .drain(let node): .drain(node)
         case .retry(let node): .change(node, .retry)
         case .remove(let node): .change(node, .remove)

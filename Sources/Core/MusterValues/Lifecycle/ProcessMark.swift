@@ -29,6 +29,7 @@ package struct ProcessMark: Hashable, Sendable {
         self.address = address
     }
 
+    /// The first part that differs decides: the disk, the start, the name of the process, the address.
     package func relation(to known: ProcessMark) -> Relation {
         if hasOtherDisk(than: known) { return .other }
         if let start, let knownStart = known.start, start != knownStart {
@@ -55,10 +56,12 @@ package struct ProcessMark: Hashable, Sendable {
         return sharesName && relation(to: known) == .same
     }
 
+    /// False unless both state a disk.
     package func hasOtherDisk(than known: ProcessMark) -> Bool {
         store != nil && known.store != nil && store != known.store
     }
 
+    /// False unless both state an address.
     package func hasOtherAddress(than known: ProcessMark) -> Bool {
         !address.isEmpty && !known.address.isEmpty && address != known.address
     }

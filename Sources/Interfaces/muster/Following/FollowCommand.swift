@@ -48,6 +48,8 @@ enum FollowCommand {
                 "each", value: "LINE", .text,
                 "the line of each member, with \(LinePattern.placeholders); default: its address"),
             CommandOption(
+                "head", value: "LINE", .text, "a line before those of the members", repeats: true),
+            CommandOption(
                 "format", value: "FORMAT", .word(["lines", "json", "prometheus"]),
                 "the form of the list; default: lines"),
             CommandOption("to", value: "FILE", .file, "the file that gets the list"),

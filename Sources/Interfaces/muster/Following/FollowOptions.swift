@@ -27,11 +27,18 @@ struct FollowOptions: Sendable {
 
     private static func format(_ call: Invocation) throws(CommandError) -> ListFormat {
         let word = call.text("format") ?? "lines"
-        if word == "lines" { return .lines(try LinePattern(call.text("each") ?? "{address}")) }
-        if call.text("each") != nil {
-            throw .usage("--each and --format \(word) contradict each other")
+        if word == "lines" {
+            return .lines(
+                try LinePattern(call.text("each") ?? "{address}"), head: call.texts("head"))
+        }
+        if hasLines(call) {
+            throw .usage("--each and --head are for lines, and contradict --format \(word)")
         }
         return word == "json" ? .json : .prometheus
+    }
+
+    private static func hasLines(_ call: Invocation) -> Bool {
+        call.text("each") != nil || !call.texts("head").isEmpty
     }
 
     private func check(_ call: Invocation) throws(CommandError) {
@@ -42,10 +49,10 @@ struct FollowOptions: Sendable {
             }
         } else if delivery.validate != nil {
             throw .usage("--validate checks a file", advice: "name it with --to")
-        } else if delivery.then != nil, call.text("each") != nil || call.text("format") != nil {
+        } else if delivery.then != nil, Self.hasLines(call) || call.text("format") != nil {
             throw .usage(
                 "the command of --then always gets JSON",
-                advice: "for --each or --format, name a file with --to")
+                advice: "for another form, name a file with --to")
         }
     }
 }
