@@ -16,8 +16,9 @@ RUN packaging/deb --output /package
 
 FROM debian:bookworm-slim AS muster
 # The user is created first, because the volumes belong to this user id. The package does not change an existing user.
+# Its home is empty, because `muster run --data` would take any file there for data.
 RUN --mount=type=bind,from=build,source=/package,target=/package \
-    useradd --system --uid 10001 --create-home --home-dir /var/lib/muster muster \
+    useradd --system --uid 10001 --create-home --skel /dev/null --home-dir /var/lib/muster muster \
     && apt-get update \
     && apt-get install -y --no-install-recommends ca-certificates systemd-standalone-sysusers /package/muster_*.deb \
     && rm -rf /var/lib/apt/lists/*
@@ -26,16 +27,6 @@ WORKDIR /var/lib/muster
 VOLUME /var/lib/muster
 ENTRYPOINT ["muster"]
 CMD ["manager"]
-
-# A node of the example service, for the profile kafka of compose.yaml.
-FROM muster AS service
-USER root
-RUN apt-get update \
-    && apt-get install -y --no-install-recommends python3-confluent-kafka \
-    && rm -rf /var/lib/apt/lists/*
-COPY examples/service/service.py /usr/local/bin/
-USER 10001
-ENTRYPOINT ["service.py"]
 
 # The same image with Erlang, for the agent beside a broker of RabbitMQ.
 FROM muster AS rabbitmq

@@ -16,7 +16,7 @@ services:
       - data:/var/lib/muster
     restart: unless-stopped
 
-  # The profile kafka: a broker, two managers, three nodes of the example service, and the console at http://localhost:6878.
+  # The profile kafka: a broker, two managers, three small servers, a client, and the console at http://localhost:6878.
   topics: &on-kafka
     profiles: [kafka]
     build: *build
@@ -39,7 +39,7 @@ services:
 
   policy:
     <<: *on-kafka
-    command: [configure, --cluster, orders, --membership, events, --removal-delay, 1m, --timeout, 2m]
+    command: [configure, --cluster, web, --membership, events, --removal-delay, 1m, --timeout, 2m]
     depends_on:
       manager:
         condition: service_started
@@ -52,30 +52,53 @@ services:
       - "127.0.0.1:6878:6878"
     restart: unless-stopped
 
+  # Put your own program and its copy command in the place of `muster demo server` and `muster demo copy`.
   n1: &node
-    profiles: [kafka]
-    build:
-      <<: *build
-      target: service
-    command: ["kafka:9092", muster, orders, n1, ., n1]
-    depends_on:
+    <<: *on-kafka
+    depends_on: &after-policy
       policy:
         condition: service_completed_successfully
+    restart: on-failure
+    command: [run, --cluster, web, --node, n1, --address, "n1:8080", --data, ., --copy, muster demo copy, --, muster, demo, server, "n1:8080", .]
     volumes:
       - n1:/var/lib/muster
-    restart: on-failure
 
   n2:
     <<: *node
-    command: ["kafka:9092", muster, orders, n2, ., n2]
+    command: [run, --cluster, web, --node, n2, --address, "n2:8080", --data, ., --copy, muster demo copy, --, muster, demo, server, "n2:8080", .]
     volumes:
       - n2:/var/lib/muster
 
   n3:
     <<: *node
-    command: ["kafka:9092", muster, orders, n3, ., n3]
+    command: [run, --cluster, web, --node, n3, --address, "n3:8080", --data, ., --copy, muster demo copy, --, muster, demo, server, "n3:8080", .]
     volumes:
       - n3:/var/lib/muster
+
+  # It starts only if you name it.
+  n4:
+    <<: *node
+    profiles: [fourth]
+    command: [run, --cluster, web, --node, n4, --address, "n4:8080", --data, ., --copy, muster demo copy, --, muster, demo, server, "n4:8080", .]
+    volumes:
+      - n4:/var/lib/muster
+
+  follow:
+    <<: *on-kafka
+    command: [follow, --cluster, web, --each, "{node} {address}", --to, ready.txt]
+    depends_on: *after-policy
+    volumes:
+      - ready:/var/lib/muster
+    restart: unless-stopped
+
+  client:
+    <<: *on-kafka
+    command: [demo, client, ready.txt]
+    depends_on:
+      follow:
+        condition: service_started
+    volumes:
+      - ready:/var/lib/muster
 
   # Its address is kafka:9092 inside the network and localhost:9094 outside.
   kafka:
@@ -107,7 +130,7 @@ services:
       timeout: 5s
       retries: 20
 
-  # The demo `muster dev`: about 20 seconds.
+  # The demo `muster dev`: about 10 seconds.
   demo:
     profiles: [demo]
     build: *build
@@ -130,3 +153,5 @@ volumes:
   n1:
   n2:
   n3:
+  n4:
+  ready:

@@ -4,7 +4,7 @@ import MusterTesting
 import MusterTools
 import Testing
 
-/// The demonstration `muster dev`, and queries about the log that it writes.
+/// The demonstration `muster dev --raft`, and queries about the log that it writes.
 @Suite(.enabled(if: Sweeps.areWanted), .timeLimit(.minutes(30)))
 struct DevTests {
     @Test(arguments: SceneLog.all)
@@ -14,8 +14,8 @@ struct DevTests {
         try await Scene.with(backend) { scene in
             let given = scene.muster.environment["MUSTER_LOG"]
             let run =
-                try given.map { try scene.muster.start("dev", "--verbose", "--log", $0) }
-                ?? scene.muster.start("dev", "--verbose", "--folder", "dev")
+                try given.map { try scene.muster.start("dev", "--raft", "--verbose", "--log", $0) }
+                ?? scene.muster.start("dev", "--raft", "--verbose", "--folder", "dev")
             let end = try await run.end()
             #expect(end.status == 0, "\(end.out) \(end.err)")
             for said in [
@@ -187,7 +187,8 @@ struct DevTests {
     @Test func `dev --stay keeps the fleet running until SIGTERM`() async throws {
         try await Scene.with { scene in
             let run = try scene.muster.start(
-                "dev", "--stay", "-o", "json", "--log", "sqlite:\(scene.folder.path())/stay.db")
+                "dev", "--raft", "--stay", "-o", "json", "--log",
+                "sqlite:\(scene.folder.path())/stay.db")
             try await run.until("the nodes continue to run")
             let json = try JSONSerialization.jsonObject(with: Data(run.out.utf8))
             let result = try #require(json as? [String: Any])

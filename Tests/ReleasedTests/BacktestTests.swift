@@ -34,7 +34,7 @@ struct BacktestTests {
                 try release.unpacked("\(name).txt").write(to: file)
                 words += ["--file", file.path()]
             }
-            // Both logs were written by `muster dev` with the same policy.
+            // Both logs were written by `muster dev --raft` with the same policy.
             let policy = try await FrozenLog(release: release, name: "dev").withCopy {
                 await $0(["policy", "-o", "yaml"]).out
             }

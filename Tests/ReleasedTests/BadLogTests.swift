@@ -53,7 +53,7 @@ import Testing
             + "WHERE topic = 'journal' AND offset = 0"
     }
 
-    /// Runs the body with the log of `muster dev` from the newest release.
+    /// Runs the body with the log of `muster dev --raft` from the newest release.
     private func withLog(_ body: (Program) async throws -> Void) async throws {
         let release = try #require(FrozenRelease.all.last)
         try await FrozenLog(release: release, name: "dev").withCopy(body)

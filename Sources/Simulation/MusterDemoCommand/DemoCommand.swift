@@ -19,10 +19,12 @@ package enum DemoCommand {
     )
 
     /// The command with a subcommand for each engine.
-    package static func command(play: @escaping Play) -> Command {
+    ///
+    /// - Parameter others: further subcommands.
+    package static func command(beside others: [Command] = [], play: @escaping Play) -> Command {
         Command(
             "demo", "run a demonstration with a real service",
-            commands: [etcd(play), kafka(play), rabbitmq(play)])
+            commands: [etcd(play), kafka(play), rabbitmq(play)] + others)
     }
 
     private static func etcd(_ play: @escaping Play) -> Command {

@@ -135,10 +135,11 @@ package struct StoryStage: Sendable {
         let padding = EscapedText(trusted: String(repeating: " ", count: max(0, 5 - time.count)))
         let column = label.map { $0 + String(repeating: " ", count: max(1, 10 - $0.count)) }
         let what = (label == nil && line.kind == .command ? "command " : "") + line.text
+        let subject = line.subject.isEmpty ? "" : line.subject + ": "
         let text: EscapedText =
             line.subject == "story"
             ? "\(padding)\(time) s  -- \(line.text)"
-            : "\(padding)\(time) s  \(column ?? "")\(line.subject): \(what)"
+            : "\(padding)\(time) s  \(column ?? "")\(subject)\(what)"
         switch call.output.form {
         case .table, .wide:
             // The demonstration continues if nobody reads its output.

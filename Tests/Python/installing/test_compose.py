@@ -3,8 +3,8 @@ import graphlib
 import json
 import os
 import pathlib
+import re
 import subprocess
-import sys
 import urllib.request
 
 import pytest
@@ -24,7 +24,7 @@ class Compose:
     def __init__(self, folder: pathlib.Path, uses_images: bool) -> None:
         apart.require(apart.MACHINE)
         services = yaml.safe_load((ROOT / "docker/compose.yaml").read_text())["services"]
-        self.services = {name: each for name, each in services.items() if "kafka" in each["profiles"]}
+        self.services = {name: each for name, each in services.items() if {"kafka", "fourth"} & {*each["profiles"]}}
         self.folder, self.uses_images = folder, uses_images
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         (folder / "hosts").write_text("".join(f"127.0.0.{number} {name}\n" for number, name in enumerate(["localhost", *self.services], 1)))
@@ -32,9 +32,8 @@ class Compose:
         subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
 
     def up(self) -> None:
-        needs = {name: each.get("depends_on", {}) for name, each in self.services.items()}
+        needs = {name: each.get("depends_on", {}) for name, each in self.services.items() if "kafka" in each["profiles"]}
         for name in graphlib.TopologicalSorter(needs).static_order():
-            (self.folder / name).mkdir()
             for other, need in needs[name].items():
                 self.wait_until(other, need["condition"])
             if name == "kafka":
@@ -51,6 +50,7 @@ class Compose:
     def start_broker(self) -> None:
         """Kafka's image turns variables into settings."""
         folder = self.folder / "kafka"
+        folder.mkdir()
         variables = self.services["kafka"]["environment"] | {"KAFKA_LOG_DIRS": folder / "1"}
         (folder / "version").write_text("4.3")
         (folder / "1.properties").write_text("".join(
@@ -59,15 +59,18 @@ class Compose:
         Brokers.tool("kafka-broker", folder, 1)
 
     def start(self, name: str) -> None:
-        service, folder = self.services[name], self.folder / name
-        is_node = service["build"].get("target") == "service"
-        if self.uses_images:
-            image, entry = ("muster-service", "service.py") if is_node else ("muster", "muster")
-            program = [*images.entrance(image, str(folder), str(folder)), entry]
-        else:
-            program = [sys.executable, ROOT / "examples/service/service.py"] if is_node else [MUSTER]
+        service = self.services[name]
+        folder = self.folder / service.get("volumes", [name])[0].split(":")[0]
+        folder.mkdir(exist_ok=True)
+        program = [*images.entrance("muster", str(folder), str(folder)), "muster"] if self.uses_images else [MUSTER]
+        variables = os.environ | service["environment"] | {"PATH": f"{pathlib.Path(MUSTER).parent}:{os.environ['PATH']}"}
         for _ in range(service.get("deploy", {}).get("replicas", 1)):
-            self.processes[name] = subprocess.Popen([*program, *service["command"]], cwd=folder, env=os.environ | service.get("environment", {}))
+            with (self.folder / f"{name}.txt").open("a") as output:
+                self.processes[name] = subprocess.Popen([*program, *service["command"]], cwd=folder, env=variables, stdout=output)
+
+    def tallies(self) -> list[str]:
+        """The lines of the client."""
+        return (self.folder / "client.txt").read_text().splitlines()
 
 
 def ask(what: str) -> list[dict]:
@@ -78,19 +81,26 @@ def ask(what: str) -> list[dict]:
         return []
 
 
-def until_members_are_up(*names: str) -> None:
+def until_served_by(compose: Compose, *names: str) -> None:
     wait_for(f"{names} are up", lambda: [*names] == [
         each["node"] for each in ask("nodes") if (each["membership"], each["status"]) == ("member", "up")])
+    earlier = len(compose.tallies())
+    served = "200 requests: " + ", ".join(rf"\d+ by {name}" for name in names) + "; 0 lost"
+    wait_for(f"only {names} answer the client", lambda: any(re.fullmatch(served, line) for line in compose.tallies()[earlier:]))
 
 
 def play(compose: Compose) -> None:
     compose.up()
-    until_members_are_up("n1", "n2", "n3")
+    until_served_by(compose, "n1", "n2", "n3")
+    steady = len(compose.tallies())
     wait_for("two managers work", lambda: len(ask("managers")) == 2)
-    compose.processes["n3"].terminate()
-    until_members_are_up("n1", "n2")
-    compose.start("n3")
-    until_members_are_up("n1", "n2", "n3")
+    compose.start("n4")
+    until_served_by(compose, "n1", "n2", "n3", "n4")
+    compose.processes["n1"].kill()
+    until_served_by(compose, "n2", "n3", "n4")
+    compose.start("n1")
+    until_served_by(compose, "n1", "n2", "n3", "n4")
+    assert all(line.endswith("; 0 lost") and "differs" not in line for line in compose.tallies()[steady:]), compose.tallies()
     # A second `up` runs these again.
     for name in "topics", "policy":
         compose.start(name)

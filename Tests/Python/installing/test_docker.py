@@ -63,7 +63,7 @@ class DockerTests(unittest.TestCase):
         # All later stages are based on this one, and the default target is the same image.
         self.assertEqual({words[0] for words in stages[2:]}, {stages[1][-1]})
         self.assertEqual(stages[-1], [stages[1][-1]])
-        self.assertEqual([words[0] for words in self.words("USER")], ["10001", *["root", "10001"] * 3])
+        self.assertEqual([words[0] for words in self.words("USER")], ["10001", *["root", "10001"] * 2])
 
     def test_the_health_check_of_the_broker_only_connects(self):
         kind, *command = self.compose["services"]["kafka"]["healthcheck"]["test"]
@@ -80,15 +80,14 @@ class DockerTests(unittest.TestCase):
     def test_every_command_and_flag_is_the_programs(self):
         settings = subprocess.run([MUSTER, "config", "show", "--origin", "-o", "json"], capture_output=True, text=True,
                                   timeout=PATIENCE).stdout + (ROOT / "docs/reference/commands.md").read_text()
-        commands = [service["command"] for service in self.compose["services"].values()
-                    if "build" in service and service["build"].get("target") != "service"]
+        commands = [service["command"] for service in self.compose["services"].values() if "build" in service]
         commands += [json.loads(" ".join(words)) for words in self.words("CMD")]
         for command in commands:
             words = command[:1] if command[0] != "demo" else command[:2]
             text = help_of(*words)
             self.assertIsNotNone(text, command)
             for word in command[1:]:
-                if word.startswith("--"):
+                if word.startswith("--") and word != "--":
                     self.assertRegex(text, rf"(?m)^ +(-\w, )?{word}\b")
         for name, service in self.compose["services"].items():
             for variable in service.get("environment", {}):
@@ -105,7 +104,7 @@ class DockerTests(unittest.TestCase):
     def test_the_services_fit_together(self):
         services = self.compose["services"]
         self.assertEqual({profile for service in services.values() for profile in service["profiles"]},
-                         {"embedded", "kafka", "demo", "etcd"})
+                         {"embedded", "kafka", "fourth", "demo", "etcd"})
         stages = {words[-1] for words in self.words("FROM")}
         for name, service in services.items():
             if target := service.get("build", {}).get("target"):

@@ -55,7 +55,7 @@ class ImageTests(unittest.TestCase):
         roots = images.ROOTS
         shutil.rmtree(roots, ignore_errors=True)
         roots.mkdir()
-        for target in ("muster", "service", "etcd", "rabbitmq"):
+        for target in ("muster", "etcd", "rabbitmq"):
             name = "muster" if target == "muster" else f"muster-{target}"
             cls.buildah("build", "--pull-never", "--layers", "--volume", f"{toolchain}:/toolchain:ro", "--volume", f"{BUILD}:/src/.build",
                         "--file", ROOT / "docker/Dockerfile", "--target", target, "--tag", f"localhost/{name}", ROOT)
@@ -83,11 +83,14 @@ class ImageTests(unittest.TestCase):
     def test_it_has_no_toolchain_and_does_not_run_as_root(self) -> None:
         self.assertEqual(self.inside("sh", "-c", "id -un; command -v swift gcc || true"), "muster")
 
+    def test_a_new_volume_has_no_files_that_would_count_as_data(self) -> None:
+        self.assertEqual(self.buildah("run", self.container, "ls", "-A", "/var/lib/muster"), "")
+
     def test_it_adds_and_removes_a_node_and_the_volume_keeps_the_log(self) -> None:
         muster = self.settings["Entrypoint"]
         self.inside(*muster, "dev", "--folder", "/var/lib/muster")
         log = ("--log", "sqlite:/var/lib/muster/muster.db")
         events = [json.loads(line) for line in self.inside(*muster, "log", *log, "-o", "jsonl").splitlines()]
-        of_n4 = [event["event"] for event in events if event.get("node") == "n4"]
-        self.assertLess(of_n4.index("nodeJoined"), of_n4.index("nodeRemoved"))
+        changes = [(event["event"], event.get("node")) for event in events]
+        self.assertLess(changes.index(("memberAdded", "n4")), changes.index(("memberRemoved", "n1")))
         self.assertEqual(json.loads(self.inside(*muster, "verify", *log, "-o", "json"))["findings"], [])

@@ -29,6 +29,11 @@ EXAMPLE_LOG = "kafka://localhost:9092/demo"
 SCREEN = 40
 # What the README promises of the story, in this order.
 STORY = [
+    "follow n1 127.0.0.1:", "client 150 requests", "event n4: publishes muster.nodeUp.v1", "command n4: syncGroup", "command n4: addMember",
+    ", n4 127.0.0.1:", "by n4; 0 lost; all have the same data", "kill -9", "event n1: publishes muster.nodeDown.v1",
+    "command n1: removeMember", "0 lost", "why n1 was removed", "verify verdict intact", "rebuild the manager's live projection exactly",
+]
+RAFT_STORY = [
     "event n4: publishes muster.nodeUp.v1", "decision n4: starts to join", "command n4: syncGroup", "command n4: addMember",
     "decision n4: has joined", "command n4: removeMember", "decision n4: is removed", "rebuild the manager's live projection exactly",
 ]
@@ -64,7 +69,7 @@ class Reader:
 
 
 class ReadmeTests(unittest.TestCase):
-    """Both stories take 20 seconds, so they run at the same time."""
+    """The stories take up to 20 seconds, so they run at the same time."""
 
     reader: Reader
     stories: dict[str, tuple[subprocess.Popen[bytes], pathlib.Path]]
@@ -74,7 +79,7 @@ class ReadmeTests(unittest.TestCase):
         cls.reader = Reader(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="muster-readme-")))
         here, on_kafka = (example.command for example in EXAMPLES if example.command.startswith("scripts/run"))
         assert "--stay" in here and EXAMPLE_LOG in on_kafka
-        commands = {"here": here}
+        commands = {"here": here, "raft": "scripts/run --raft --log sqlite:raft.db"}
         if KAFKA:
             commands["kafka"] = on_kafka.replace(EXAMPLE_LOG, f"kafka://{KAFKA}/readme-{uuid.uuid4().hex}")
         cls.stories = {name: cls.reader.start(command) for name, command in commands.items()}
@@ -82,11 +87,11 @@ class ReadmeTests(unittest.TestCase):
             cls.addClassCleanup(process.wait)
             cls.addClassCleanup(process.kill)
 
-    def check_story(self, name: str) -> None:
+    def check_story(self, name: str, promised: list[str] = STORY) -> None:
         process, output = self.stories[name]
         wait_for("the story is told", lambda: "Try next" in output.read_text() or process.poll() is not None)
         told = output.read_text()
-        self.assertRegex(" ".join(told.split()), ".*".join(map(re.escape, STORY)))
+        self.assertRegex(" ".join(told.split()), ".*".join(map(re.escape, promised)))
         self.assertLessEqual(len(told.splitlines()), SCREEN, told)
 
     def test_the_story_and_the_examples_print_what_is_shown(self) -> None:
@@ -103,9 +108,17 @@ class ReadmeTests(unittest.TestCase):
         process, _ = self.stories["here"]
         process.send_signal(signal.SIGINT)
         self.assertEqual(process.wait(PATIENCE), 0)
-        # Independent validators check the schemas, the golden files, and each record of the story.
+        self.validate(".build/demo.db")
+
+    def test_the_story_of_raft_is_an_option(self) -> None:
+        self.check_story("raft", RAFT_STORY)
+        self.assertEqual(self.stories["raft"][0].wait(PATIENCE), 0)
+        self.validate("raft.db")
+
+    def validate(self, log: str) -> None:
+        """Independent validators check the schemas, the golden files, and each record of the story."""
         specs = ["--specs", os.environ["MUSTER_SPECS"]] if "MUSTER_SPECS" in os.environ else []
-        succeed_in_python("project.validate", "--log", self.reader.folder / ".build/demo.db", *specs)
+        succeed_in_python("project.validate", "--log", self.reader.folder / log, *specs)
 
     @pytest.mark.kafka
     def test_the_story_is_the_same_on_kafka(self) -> None:

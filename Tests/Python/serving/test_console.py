@@ -64,11 +64,11 @@ class LiveTests(PageCase):
 
 
 class StoryTests(PageCase):
-    """The page opens after the story of `muster dev`, whose short deadlines do not wait for a browser."""
+    """The page opens after the story of `muster dev --raft`, whose short deadlines do not wait for a browser."""
 
     def setUp(self) -> None:
         self.folder = self.enterContext(scratch_folder("muster-console-"))
-        self.dev = subprocess.Popen([MUSTER, "dev", "--stay", "--folder", str(self.folder), "--listen", "127.0.0.1:0"],
+        self.dev = subprocess.Popen([MUSTER, "dev", "--raft", "--stay", "--folder", str(self.folder), "--listen", "127.0.0.1:0"],
                                     stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         self.addCleanup(self.end)
         assert self.dev.stdout

@@ -16,7 +16,7 @@ struct CompanionProgram {
             .replaceProcess(call)
     }
 
-    static let demoCommand = DemoCommand.command { _, call in
+    static let demoCommand = DemoCommand.command(beside: SampleCommands.all) { _, call in
         try CompanionProgram(name: "muster-demo", purpose: "the demonstration")
             .replaceProcess(call, adding: ["--\(DemoCommand.program.name)", ownPath()])
     }

@@ -2,7 +2,7 @@ package import MusterLog
 package import MusterModel
 internal import MusterState
 
-/// The demonstration of `muster dev`: three voters form a cluster of two groups, a fourth joins
+/// The demonstration of `muster dev --raft`: three voters form a cluster of two groups, a fourth joins
 /// under load, one dies and is removed when its deadline has passed and a majority allows it, and
 /// one returns in time. It takes about 20 seconds.
 ///

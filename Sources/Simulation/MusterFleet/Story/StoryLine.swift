@@ -1,3 +1,4 @@
+internal import MusterList
 package import MusterModel
 internal import MusterState
 internal import MusterWire
@@ -7,7 +8,7 @@ internal import MusterWire
 package struct StoryLine: Sendable {
     /// The append time of the event.
     package var at: Timestamp
-    /// A node, a group, or "story" for actions of the story itself.
+    /// A node, a group, or "story" for actions of the story itself; empty for the output of a program.
     package var subject: String
     package var text: String
     package var kind: Kind
@@ -28,7 +29,7 @@ package struct StoryLine: Sendable {
     }
 
     package init(
-        at: Timestamp, subject: String, text: String, kind: Kind = .note, topic: String? = nil
+        at: Timestamp, subject: String = "", text: String, kind: Kind = .note, topic: String? = nil
     ) {
         self.at = at
         self.subject = subject
@@ -36,6 +37,9 @@ package struct StoryLine: Sendable {
         self.kind = kind
         self.topic = topic
     }
+
+    /// The word before the subject.
+    package var label: String { kind == .note ? "" : kind.rawValue }
 
     /// Describes a published fact; nil for other inputs.
     init?(published message: InputMessage, at moment: Timestamp) {
@@ -46,6 +50,7 @@ package struct StoryLine: Sendable {
             case .nodeUp(let up): up.blank ? "it has an empty disk" : "it has data"
             case .synced(_, let group, _, _): "it has the data of \(group)"
             case .nodeStopping: "it will return"
+            case .lifecycle(let event): Self.meaning(of: event)
             default: nil
             }
         self.init(
@@ -54,13 +59,27 @@ package struct StoryLine: Sendable {
             topic: meaning == nil ? nil : "\(node) \(type)")
     }
 
+    private static func meaning(of event: LifecycleEvent) -> String? {
+        switch event.kind {
+        case .nodeUp: event.blank == true ? "it has an empty disk" : "it has data"
+        case .synced: "it has copied the data"
+        case .nodeReady: "it passes its check"
+        case .nodeDown, .nodeLeaving, .syncFailed, .nodeUnready:
+            event.reason.isEmpty ? nil : event.reason
+        }
+    }
+
     /// Describes an event for a person; nil for events that only matter to programs.
     package init?(_ event: Event, at moment: Timestamp, _ state: ClusterState) {
         guard let (subject, text) = Self.words(event, at: moment, state) else { return nil }
         self.init(
             at: moment, subject: subject, text: text, kind: .decision,
             topic: Self.topic(event, subject))
-        if case .command = event { kind = .command }
+        switch event {
+        case .command, .list(.copyOrdered), .list(.memberAdded), .list(.memberRemoved):
+            kind = .command
+        default: break
+        }
     }
 
     private static func topic(_ event: Event, _ subject: String) -> String? {
@@ -71,6 +90,9 @@ package struct StoryLine: Sendable {
                 "\(subject) \(command.action.name)"
             default: nil
             }
+        case .list(.copyOrdered(let command)), .list(.memberAdded(let command)),
+            .list(.memberRemoved(let command, _)):
+            "\(subject) \(command.action.name)"
         // One move stands for all that take a replica from the same node.
         case .move(.started(_, let move, _)):
             "move from \(move.oldNode?.text ?? "") \(move.newNode == nil)"
@@ -126,7 +148,24 @@ package struct StoryLine: Sendable {
             return (node.text, "its removal is blocked: \(refusal.sentence)")
         case .request(.rejected(_, let refusal, _)):
             return ("request", "refused: \(refusal.sentence)")
+        case .list(let event): return words(event)
         default: return changeWords(event, state)
+        }
+    }
+
+    private static func words(_ event: DescribedListEvent) -> (String, String)? {
+        guard let node = event.node?.text else { return nil }
+        switch event {
+        case .cameUp(let up): return (node, "is up at \(up.address)")
+        case .wentDown: return (node, "is down")
+        case .dataGained(_, .founded): return (node, "founds the list")
+        case .copyOrdered(let command):
+            let source = command.action.otherNode?.text ?? "a member"
+            return (node, "\(command.action.name), from \(source)")
+        case .memberAdded(let command), .memberRemoved(let command, _):
+            let version = command.version.map { ", version \($0) of the list" } ?? ""
+            return (node, "\(command.action.name)\(version)")
+        default: return nil
         }
     }
 

@@ -98,9 +98,21 @@ package final class StoryObserver: Sendable {
                 record.value, at: record.position.offset, of: partition),
             fold.clusters[accepted.index].state.id == cluster
         else { return }
-        let (state, decision) = (
-            fold.clusters[accepted.index].state, accepted.decisions[0].decision.described
-        )
+        let state = fold.clusters[accepted.index].state
+        let decisions = accepted.decisions.map { $0.decision.described }
+        for decision in decisions { describe(decision, at: record.appended, state, inputs) }
+        // The story sees the state last, so that its next chapter begins after these lines.
+        seen.withLock { seen in
+            seen.state = state
+            for decision in decisions {
+                seen.events += decision.events.map { Moment(at: decision.at, event: $0) }
+            }
+        }
+    }
+
+    private func describe(
+        _ decision: Decision, at moment: Timestamp, _ state: ClusterState, _ inputs: InputReader
+    ) {
         // A cause that cannot be read has no line. The decision is told nevertheless.
         if tellsFacts, case .input(let position, let appended, let event) = decision.cause,
             let cause = try? inputs.read(position.partition.topic, causeEvent: event),
@@ -109,12 +121,7 @@ package final class StoryObserver: Sendable {
             tell(line)
         }
         for event in decision.events {
-            if let line = StoryLine(event, at: record.appended, state) { tell(line) }
-        }
-        // The story sees the state last, so that its next chapter begins after these lines.
-        seen.withLock { seen in
-            seen.state = state
-            seen.events += decision.events.map { Moment(at: decision.at, event: $0) }
+            if let line = StoryLine(event, at: moment, state) { tell(line) }
         }
     }
 

@@ -1,4 +1,5 @@
 import MusterAPI
+import MusterAgent
 import MusterCommandLine
 import MusterCore
 import MusterDemoCommand
@@ -14,28 +15,31 @@ import MusterState
 import MusterViews
 import Synchronization
 
-/// The command `dev`: a demonstration with a simulated engine.
+/// The command `dev`: a demonstration on this machine, with a new log.
 enum DevCommand {
     static let command = Command(
-        "dev", "run a demonstration with a log, a manager and simulated nodes",
+        "dev", "run a demonstration with a log, a manager and four small servers",
         discussion: """
-            Runs a demonstration of about 20 seconds. Three voters form a cluster with two groups, \
-            a fourth node joins under load, one node fails and is removed after its deadline, and \
-            another one returns in time. The command prints the main events that the nodes \
-            publish, and the decisions and commands of the manager. At the end it rebuilds the \
-            projection from the log, and fails if that differs from the manager's.
+            Runs a demonstration of about 10 seconds, with real processes on this machine. Three web \
+            servers start under `muster run`, and a client sends requests along `muster follow`. A \
+            fourth server copies the data and joins. The first is killed, and removed after its \
+            delay. `muster why` and `muster verify` follow. The command prints the main events that \
+            the nodes publish, and the decisions and commands of the manager. It fails if a step \
+            does not happen, if a request is lost, or if a replay differs from the manager's state.
 
             The first line contains the address of the web console, which shows the same data. The \
             log is a new file in a new folder, unless --log on the command line names another new \
             log: a file, or a prefix of topics on Kafka.
 
-            With --replicas, the demonstration shows eight groups that have their replicas on some \
-            of the nodes.
+            With --raft, simulated nodes form two Raft groups instead. A fourth node joins, one fails \
+            and is removed, and another one returns in time. With --replicas, they have eight groups, \
+            with replicas on some of the nodes.
             """,
         examples: [
             .init("dev", "run the demonstration"),
-            .init("dev --stay", "keep the fleet running afterwards"),
+            .init("dev --stay", "keep the manager and the servers running afterwards"),
             .init("dev --log kafka://localhost:9092/demo", "run it on a Kafka"),
+            .init("dev --raft", "show how the members of Raft groups change"),
             .init("dev --replicas 3", "show how replicas of groups are placed"),
         ],
         options: [
@@ -44,9 +48,10 @@ enum DevCommand {
                 "folder", value: "FOLDER", .directory,
                 "the folder for the log and the data of the nodes; default: a new temporary "
                     + "folder"),
+            CommandOption(flag: "raft", summary: "play the story of simulated Raft nodes"),
             CommandOption(
                 "replicas", value: "COUNT", .number(1...5),
-                "the number of replicas of each group; default: one on every node"),
+                "play a story of simulated Raft groups that have so many replicas each"),
         ] + [ListenOptions.console(isSetting: false)] + ListenOptions.further,
         exitCodes: [.notPermitted, .interrupted, .terminated],
         result: .page(DevResult.self, rows: "nodes", name: "node")
@@ -54,11 +59,18 @@ enum DevCommand {
         // If it cannot listen, nothing is left behind.
         let console = try DemoConsole(call)
         let (url, folder) = try await place(call)
+        if LocalFile.exists(folder + servers) {
+            throw CommandError.usage(
+                "the folder \(folder) has the servers of an earlier demonstration",
+                advice: "name another --folder")
+        }
         return try await StoryStage.run { try await run(call, url, folder, console) }
     }
 
+    /// The part of the folder that has the data and the output of the servers.
+    private static let servers = "/servers"
     private static let verbose = CommandOption(
-        flag: "verbose", summary: "print every step, and the nodes and groups at the end")
+        flag: "verbose", summary: "print every step, and the state at the end")
 
     /// A log in the environment or a configuration file may be in production, so only `--log` on
     /// the command line counts.
@@ -94,28 +106,62 @@ enum DevCommand {
             live.withLock { $0 = state }
         }
         let stage = try await StoryStage(call, url: url, options: options)
-        let fleet = FleetService(
-            log: stage.log, fleet: DevStory.fleet(), folder: folder + "/nodes",
-            logger: call.logger.level <= .info ? call.logger : .silent)
-        let partitions = UInt32(options.partitions)
-        let services = [Service("fleet") { try await fleet.run() }] + console.services(stage.log)
         stage.tell(StoryLine(at: FleetService.now, subject: "console", text: console.url))
         let outline = Mutex(StoryOutline())
-        let tell: @Sendable (StoryLine) -> Void = { line in
+        let tell: Tell = { line, label in
             guard call.flag(verbose.name) || outline.withLock({ $0.admits(line) }) else { return }
-            stage.tell(line, label: line.kind == .note ? "" : line.kind.rawValue)
+            stage.tell(line, label: label)
         }
+        let partitions = UInt32(options.partitions)
+        let isRaft = call.flag("raft") || call.number("replicas") != nil
+        let play =
+            isRaft
+            ? raftPlay(call, stage.log, folder, partitions, tell)
+            : try mainPlay(call, stage.log, folder, partitions, tell)
+        let services = [play.nodes] + console.services(stage.log)
         try await stage.play(beside: services, staying: "the nodes continue to run") {
+            try await play.story()
+            try await end(call, stage, live: live.withLock { $0 })
+        }
+    }
+
+    private typealias Tell = @Sendable (StoryLine, _ label: String) -> Void
+
+    /// A story, and the service that keeps its nodes running.
+    private struct Play {
+        let nodes: Service
+        let story: @Sendable () async throws -> Void
+    }
+
+    private static func mainPlay(
+        _ call: Invocation, _ log: any EventLog, _ folder: String, _ partitions: UInt32,
+        _ tell: @escaping Tell
+    ) throws -> Play {
+        let settings = ["MUSTER_LOG": log.url, "MUSTER_CLUSTER": DevStory.cluster.text]
+        let processes = try StoryProcesses(
+            folder: folder + servers, settings: settings, call.context)
+        let story = MainJobStory(log: log, processes: processes, partitions: partitions, tell: tell)
+        return Play(nodes: Service("servers") { await processes.run() }) { try await story.run() }
+    }
+
+    private static func raftPlay(
+        _ call: Invocation, _ log: any EventLog, _ folder: String, _ partitions: UInt32,
+        _ tell: @escaping Tell
+    ) -> Play {
+        let fleet = FleetService(
+            log: log, fleet: DevStory.fleet(), folder: folder + "/nodes",
+            logger: call.logger.level <= .info ? call.logger : .silent)
+        let labelled: @Sendable (StoryLine) -> Void = { tell($0, $0.label) }
+        return Play(nodes: Service("fleet") { try await fleet.run() }) {
             if let replicas = call.number("replicas") {
                 try await PlacedStory(
-                    log: stage.log, fleet: fleet, partitions: partitions, replicas: Int(replicas),
-                    tell: tell
+                    log: log, fleet: fleet, partitions: partitions, replicas: Int(replicas),
+                    tell: labelled
                 ).run()
             } else {
-                try await DevStory(log: stage.log, fleet: fleet, partitions: partitions, tell: tell)
+                try await DevStory(log: log, fleet: fleet, partitions: partitions, tell: labelled)
                     .run()
             }
-            try await end(call, stage, live: live.withLock { $0 })
         }
     }
 
@@ -152,7 +198,10 @@ private struct DevResult: ResultObject {
     var next: [String] { ["Try next:"] + commands.map { "  muster --log \(log) \($0)" } }
 
     private var commands: [String] {
-        snapshot.state.isPlaced
+        if snapshot.state.hasMemberList {
+            return ["why \(MainJobStory.victim)", "members --since 1h", "replay"]
+        }
+        return snapshot.state.isPlaced
             ? ["placement", "why g1", "log --node n2"] : ["why n4", "log --node n4", "replay"]
     }
 
