@@ -19,7 +19,8 @@ package struct APICommands: Sendable {
 
     private static let names = [
         "status", "clusters", "nodes", "node", "groups", "placement", "changes", "removals",
-        "proposals", "commands", "policy", "members", "log", "why", "at", "diff", "managers",
+        "proposals", "commands", "policy", "members", "readiness", "log", "why", "at", "diff",
+        "managers",
     ]
 
     /// Options that are not available over HTTP. They need a terminal or files of the server, or

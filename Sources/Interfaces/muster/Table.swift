@@ -50,7 +50,8 @@ package enum Table {
             .init(
                 "Examine the history",
                 [
-                    MembersCommand.command, LogCommand.command, WhyCommand.command,
+                    MembersCommand.command, ReadinessCommand.command, LogCommand.command,
+                    WhyCommand.command,
                     AtCommand.command, DiffCommand.command,
                     ReplayCommand.command, VerifyCommand.command, BacktestCommand.command,
                 ]),

@@ -9,8 +9,9 @@ import unittest
 
 import pytest
 from serving.browser import Browser
-from fixtures.patience import PATIENCE, wait_for
+from fixtures.patience import PATIENCE, free_ports, wait_for
 from fixtures.scratch import scratch_folder
+from lifecycle.orders import Orders, serve
 from serving.served import TOKEN, WAIT, World
 from fixtures import built
 
@@ -61,6 +62,76 @@ class LiveTests(PageCase):
         self.assertEqual(wait_for("the removal is cancelled", cancelled), [("n3", "alice")])
         page.until("the countdown is over", lambda: page.run("document.querySelector('#removals [data-key=n3] .bar') === null"))
         self.assertEqual(page.complaints, [])
+
+
+class ListTests(PageCase):
+    """A list with the members n1 and n2, on an open page."""
+
+    def setUp(self) -> None:
+        self.orders = self.enterContext(Orders())
+        for number in 1, 2:
+            self.start(number)
+            self.orders.publish("synced", f"n{number}")
+        self.orders.wait("orders", "node/n2=member")
+        address = f"127.0.0.1:{free_ports(1)[0]}"
+        serve(self.orders, "--listen", address)
+        self.url = f"http://{address}/#/orders"
+        self.browser = self.enterContext(Browser())
+        self.browser.open(self.url)
+        self.until_bars(n1="ready", n2="joining ready")
+
+    def start(self, number: int, rack: str = "a") -> None:
+        self.orders.publish("node-up", f"n{number}", "--address", f"127.0.0.{number}:8080", "--label", f"rack={rack}")
+
+    def until_bars(self, **wanted: str) -> None:
+        """Waits until each node has these bars, from left to right."""
+        def bars() -> dict[str, str]:
+            rects = sorted(self.browser.run("[...document.querySelectorAll('.timeline rect[data-node]')].filter(each => each.getBBox().width > 0)"
+                                            ".map(each => [each.x.baseVal.value, each.dataset.node, each.classList[0]])"))
+            return {node: " ".join(kind for _, own, kind in rects if own == node) for _, node, _ in rects}
+
+        self.browser.until(f"the timeline has {wanted}", lambda: bars() == wanted)
+
+    def test_it_shows_who_is_ready_and_who_was(self) -> None:
+        page, orders = self.browser, self.orders
+        self.start(3, rack=STRANGER)
+        self.until_bars(n1="ready", n2="joining ready", n3="joining")
+        orders.publish("synced", "n3")
+        orders.run("drain", "n2", "--reason", "new disk")
+        orders.run("release", "n2")
+        orders.publish("node-down", "n1")
+        told = {"n1": "ready failed", "n2": "joining ready withheld ready", "n3": "joining ready"}
+        self.until_bars(**told)
+        rows = page.run("[...document.querySelectorAll('table.list tbody tr')].map(row => [...row.cells].slice(0, 4).map(cell => cell.innerText.trim()))")
+        self.assertEqual(rows, [["n2", "yes", "127.0.0.2:8080", "rack=a"], ["n3", "yes", "127.0.0.3:8080", f"rack={STRANGER}"],
+                                ["n1", "no: down", "127.0.0.1:8080", "rack=a"]])
+        self.picture("list")
+
+        orders.run("remove", "n1")
+        page.open(self.url + "/history")
+        page.shows("Membership after decision")
+        self.until_bars(**told)
+        self.assertEqual(page.run("document.querySelectorAll('.timeline .mark.good').length >= 3"), True, "each join has a mark")
+        self.assertTrue(page.run("document.querySelector('tr[data-key=n1]').classList.contains('removed')"))
+        self.picture("list-history")
+        page.resize(390, 800, "dark")
+        page.open(self.url)
+        page.shows("Who was ready when")
+        page.shows("127.0.0.2:8080")
+        self.assertEqual(page.run("document.documentElement.scrollWidth"), 390)
+        self.picture("small-list")
+        self.assertEqual(page.complaints, [])
+
+    def test_a_blocked_removal_does_not_count_down(self) -> None:
+        page, orders = self.browser, self.orders
+        clocks = "document.querySelectorAll('#removals [data-key=n2] :is(.bar, time[data-form=until])').length"
+        orders.publish("node-down", "n2")
+        page.until("the removal is counted down", lambda: page.run(clocks) == 2)
+        orders.run("hold", "n2", "--for", "1h", "--reason", "new disk")
+        page.shows("its delay starts again afterwards")
+        self.assertEqual(page.run(clocks), 0)
+        orders.run("release", "n2")
+        page.until("the removal is counted down again", lambda: page.run(clocks) == 2)
 
 
 class StoryTests(PageCase):

@@ -37,6 +37,9 @@ static const console_file files[] = {
     {"history.js", TEXT("javascript"), BYTES {
 #embed "../Page/history.js" suffix(, 0)
     }},
+    {"list.js", TEXT("javascript"), BYTES {
+#embed "../Page/list.js" suffix(, 0)
+    }},
     {"parts.js", TEXT("javascript"), BYTES {
 #embed "../Page/parts.js" suffix(, 0)
     }},

@@ -3,6 +3,7 @@ import {h, ago, at, count, prose, until} from './dom.js';
 import {get} from './api.js';
 import {findings} from './findings.js';
 import {badge, changes, decisions, feed, health, isOfList, labels, matrix, refusal, removals, view, watched} from './parts.js';
+import {members, readiness} from './list.js';
 import {nodeStory} from './timeline.js';
 
 /** The heading of every view of a cluster, with links to the other views. A list of members has no replicas. */
@@ -16,6 +17,7 @@ export function heading(name, isList, here, title, ...facts) {
 }
 
 export function cluster(name, context) {
+  const past = readiness(name);
   let data = null;
   return {
     title: name, every: 2000, trail: [[name, view(name)]],
@@ -26,6 +28,7 @@ export function cluster(name, context) {
         get('status', options, signal), get('nodes', {...options, lag: true}, signal), get('groups', options, signal),
         get('removals', options, signal), get('changes', options, signal)]);
       const seq = Number(status.clusters[0].seq);
+      if (isOfList(status.clusters[0])) await past.load(seq);
       // The stream may have delivered newer decisions in the meantime.
       const log = data?.seq >= seq ? data.log : await get('log', {...options, from: Math.max(1, seq - 24), limit: 25}, signal);
       data = {status, seq: Math.max(seq, data?.log === log ? data.seq : 0), log, nodes: nodes.nodes, groups: groups.groups, removals: pending.removals, changes: state.changes};
@@ -54,7 +57,9 @@ export function cluster(name, context) {
             data.removals.length > 0 && h('section.sheet', {id: 'removals'}, h('h2', null, 'Removals'), removals(name, data.removals, {isAllowed: context.server.allowsRequests})),
             data.changes.length > 0 && h('section.sheet', null, h('h2', null, 'Changes under way'), changes(name, data.changes)),
             !data.removals.length && !data.changes.length && h('section.sheet', null, h('p.empty', null, 'Nothing is being removed or changed.'))),
-          h('section.sheet.members', null, h('h2', null, state.listVersion ? 'Nodes' : 'Nodes and groups'), matrix(name, data.nodes, data.groups)),
+          h('div.members', null, isOfList(state)
+            ? [h('section.sheet', null, h('h2', null, 'Members'), members(name, data.nodes)), past.render()]
+            : h('section.sheet', null, h('h2', null, 'Nodes and groups'), matrix(name, data.nodes, data.groups))),
           h('section.sheet.latest', null, h('h2', null, 'Latest decisions'), feed(decisions(data.log).slice(0, 12)))),
       ];
     },

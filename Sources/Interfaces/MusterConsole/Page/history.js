@@ -3,6 +3,7 @@ import {h, at, count, date, prose} from './dom.js';
 import {address, get} from './api.js';
 import {badge, decisions, feed, isOfList, matrix, removals, tone, view} from './parts.js';
 import {heading} from './cluster.js';
+import {members} from './list.js';
 import {timeline, timelineKey} from './timeline.js';
 
 const span = 120;
@@ -23,10 +24,11 @@ export function history(name, options, {go}) {
       const [log, why, before, diff] = await Promise.all([
         get('log', {...only, from, limit: span}, signal), get(['why', past.seq], only, signal), get(['at', from], only, signal),
         options.with ? get(['diff', options.with, past.seq], only, signal) : null]);
-      data = {newest, past, here, why: why.decisions.find(each => each.seq === past.seq), all: decisions(log), before, diff};
+      const {periods} = isOfList(past) ? await get('readiness', {...only, since: before.at, until: log.at(-1)?.time}, signal) : {};
+      data = {periods, newest, past, here, why: why.decisions.find(each => each.seq === past.seq), all: decisions(log), before, diff};
     },
     render() {
-      const {past, here, newest, all, before, diff, why} = data;
+      const {past, here, newest, all, before, diff, why, periods} = data;
       const place = all.findIndex(each => each.seq === past.seq);
       return [
         heading(name, isOfList(past), 'history'),
@@ -34,7 +36,7 @@ export function history(name, options, {go}) {
           h('div.moment', null, h('h2', {role: 'status'}, date(past.appended), ' ', h('span.quiet', null, `decision ${here.toLocaleString()} of ${newest.toLocaleString()}`)),
             h('button', {'data-do': 'step', 'data-by': '-1', disabled: here <= 1}, 'Earlier'), h('button', {'data-do': 'step', 'data-by': '1', disabled: here >= newest}, 'Later'),
             h('button', {'data-do': 'newest', disabled: !options.at}, 'Now')),
-          timeline(name, all, before.nodes, {here, marked: diff?.from.seq}), timelineKey(),
+          timeline(name, all, before.nodes, {here, marked: diff?.from.seq, periods}), timelineKey(isOfList(past)),
           h('input', {type: 'range', id: 'seq', min: 1, max: newest, value: here, 'data-do': 'move', 'aria-label': 'Decision', 'aria-valuetext': `decision ${here}, ${date(past.appended)}`}),
           h('div.fields', null,
             h('label', null, 'Go to a time (UTC)', h('input', {type: 'datetime-local', step: '1', 'data-do': 'jump', value: field(past.appended)})),
@@ -44,7 +46,7 @@ export function history(name, options, {go}) {
         h('div.split', null,
           h('div', null,
             h('section.sheet', null, h('h2', null, `Membership after decision ${past.seq}`),
-              past.frozen && h('p.refusal', null, prose(past.frozen)), matrix(name, past.nodes, past.groups, true),
+              past.frozen && h('p.refusal', null, prose(past.frozen)), isOfList(past) ? members(name, past.nodes, true) : matrix(name, past.nodes, past.groups, true),
               h('p', null, 'Download as CSV: ', report(name, 'these members', {at: past.seq}), ', or ',
                 report(name, 'all periods of membership', {since: '1970-01-01T00:00:00Z'}))),
             past.removals.length > 0 && h('section.sheet', null, h('h2', null, 'Removals at that time'), removals(name, past.removals, {moment: past.at}))),

@@ -1,7 +1,7 @@
 // The common parts of the views: the matrix of nodes and groups, removals, changes, decisions and proofs.
 import {h, ago, at, count, prose, until} from './dom.js';
 
-const names = new Intl.Collator(undefined, {numeric: true});
+export const names = new Intl.Collator(undefined, {numeric: true});
 
 /** Returns the address of a view: `view('orders', 'history', {at: 41})`. */
 export function view(cluster, ...rest) {
@@ -27,7 +27,10 @@ export function health(word, isList = false) {
 }
 
 /** The labels of a node in a list. */
-export function labels(node) { return Object.entries(node.labels ?? {}).map(([key, value]) => `${key}=${value}`).join(' '); }
+export function labels(node) {
+  const all = Object.entries(node.labels ?? {});
+  return all.length > 0 && all.map(([key, value]) => [h('span.label', null, `${key}=${value}`), ' ']);
+}
 
 export function watched(node) { return isOfList(node) && (node.watched ? 'by heartbeats' : 'by nobody'); }
 
@@ -97,8 +100,7 @@ export function matrix(cluster, nodes, groups, isPast = false) {
   const isWide = columns.length <= 6;
   const state = node => node.membership === 'removed' ? 'removed' : !isPast && node.statusLabel === 'down' ? 'down' : null;
   const more = [['Status', node => node.condition], ['Since', node => node.conditionSince && (isPast ? at : ago)(node.conditionSince)],
-    ['Added in', node => node.memberSince && `version ${node.memberSince}`], ['Copies from', node => node.source],
-    ['Ready', node => node.readyLabel], ['Watched', node => watched(node) || null], ['Address', node => node.address], ['Labels', labels], ['Zone', node => node.zone]].filter(([, value]) => isWide && rows.some(value));
+    ['Address', node => node.address], ['Zone', node => node.zone]].filter(([, value]) => isWide && rows.some(value));
   const row = node => h('tr', {'data-key': node.node, class: state(node)},
     h('th', {scope: 'row', title: node.address || null}, h('a', {href: view(cluster, 'node', node.node)}, node.node), h('small', null, describe(node))),
     columns.map(group => cell(node, group, isPast)), more.map(([, value]) => h('td.more', null, value(node) ?? '')));
@@ -106,7 +108,7 @@ export function matrix(cluster, nodes, groups, isPast = false) {
     more.map(([text]) => h('th.more', {scope: 'col'}, text)));
   const foot = h('tr', null, h('th', {scope: 'row'}, isPast ? 'Voters' : 'Healthy voters'), columns.map(majority), more.length > 0 && h('td.more', {colspan: more.length}));
   return [
-    h('div.scroll', {tabindex: '0', role: 'region', 'aria-label': isOfList(nodes[0]) ? 'Nodes' : 'Nodes and groups'},
+    h('div.scroll', {tabindex: '0', role: 'region', 'aria-label': 'Nodes and groups'},
       h('table.matrix', {class: isWide ? 'roomy' : null}, h('thead', null, head), h('tbody', null, rows.map(row)), groups.length > 0 && h('tfoot', null, foot))),
     groups.length > 0 && legend(isPast),
     groups.length > columnsMax && h('p.quiet', null, `${columnsMax} of ${groups.length} groups are shown, the least healthy ones. `, h('a', {href: view(cluster, 'replicas')}, 'Replicas'), ' sums up all.'),
@@ -131,15 +133,17 @@ export function removals(cluster, all, {isAllowed = false, moment = null} = {}) 
   return all.map(removal => {
     const [word, tone] = phases[removal.phaseLabel] ?? [removal.phaseLabel, ''];
     const isDue = removal.due && removal.phase !== 'observed';
-    const isCounting = isDue && !moment && Date.parse(removal.due) > 0;
+    // In a list, the whole delay starts again when nothing blocks the removal any more.
+    const isHalted = isDue && isOfList(removal) && 'blocked' in removal;
+    const isCounting = isDue && !isHalted && !moment && Date.parse(removal.due) > 0;
     return h('div.countdown', {'data-key': removal.node},
       h('div.line', null, h('a', {href: view(cluster, 'node', removal.node)}, h('strong', null, removal.node)), badge(word, tone),
-        isDue && h('span.digits', null, 'due ', moment ? at(removal.due) : until(removal.due))),
+        isHalted ? h('span.quiet', null, 'its delay starts again afterwards') : isDue && h('span.digits', null, 'due ', moment ? at(removal.due) : until(removal.due))),
       isCounting && h('div.bar', {'data-since': removal.since, 'data-due': removal.due, 'aria-hidden': 'true'}),
       removal.obstacle && h('p.why', null, refusal(removal.blocked ?? {code: removal.finding, sentence: removal.obstacle})),
       isAllowed && isDue && h('p.chips', null,
         h('button', {'data-do': 'cancel', 'data-cluster': cluster, 'data-node': removal.node}, `Keep ${removal.node}`),
-        h('button', {'data-do': 'extend', 'data-cluster': cluster, 'data-node': removal.node}, 'Wait 5 min longer')));
+        !isHalted && h('button', {'data-do': 'extend', 'data-cluster': cluster, 'data-node': removal.node}, 'Wait 5 min longer')));
   });
 }
 
@@ -177,9 +181,9 @@ export function changes(cluster, all) {
 // Decisions
 
 const tones = [
-  ['bad', /^(nodeDown|frozen|blinded|requestRejected|sagaStalled|stepFailed|commandFailed|driftDetected|configurationDisputed|identityConflict|strayObserved|nodeRefused|joinRefused)$/],
-  ['warning', /^(nodeSuspected|removalScheduled|removalRescheduled|removalBlocked|nodeProblemsChanged|changeWithheld|nodeRemoved|commandInDoubt|timeGap|nodeStopAnnounced|nodeLeaveAnnounced)$/],
-  ['good', /^(nodeStarted|nodeJoined|nodeReturned|nodeSeenUp|removalCancelled|thawed|sighted|calmed|conflictEnded|logAccepted|strayEnded|requestCompleted)$/],
+  ['bad', /^(nodeDown|nodeWentDown|copyFailed|frozen|blinded|requestRejected|sagaStalled|stepFailed|commandFailed|driftDetected|configurationDisputed|identityConflict|strayObserved|nodeRefused|joinRefused)$/],
+  ['warning', /^(nodeSuspected|removalScheduled|removalRescheduled|removalBlocked|nodeProblemsChanged|changeWithheld|nodeRemoved|memberRemoved|commandInDoubt|timeGap|nodeStopAnnounced|nodeLeaveAnnounced)$/],
+  ['good', /^(nodeStarted|nodeJoined|memberAdded|nodeReturned|nodeSeenUp|removalCancelled|thawed|sighted|calmed|conflictEnded|logAccepted|strayEnded|requestCompleted)$/],
 ];
 
 /** Returns the severity of an event, which determines its colour. */

@@ -1,11 +1,9 @@
-// A diagram of the decisions of a cluster. It shows when each node was up, silent or down, and the decisions about it.
+// A diagram of the decisions of a cluster. It shows when each node was up, silent or down (in a list: ready), and the decisions about it.
 // The story of one node tells in words what has led to its state.
 import {h, at, length, prose} from './dom.js';
 import {get} from './api.js';
-import {tone, view} from './parts.js';
-
-const laneHeight = 22;
-const lanesMax = 24;
+import {bar, key, laneHeight, lanesMax, readinessKey} from './list.js';
+import {names, tone, view} from './parts.js';
 
 /** The state of a node after an event. */
 const says = {
@@ -14,9 +12,9 @@ const says = {
 
 /**
  * The lanes of the nodes. `spans` contain the states of a node between two decisions, `marks` the decisions about it.
- * `nodes` are the nodes before the first decision.
+ * `nodes` are the nodes before the first decision. In a list, the spans are its `periods` of readiness.
  */
-function lanes(ordered, nodes) {
+function lanes(ordered, nodes, periods) {
   const found = new Map(nodes.filter(node => node.membership !== 'removed').map(node => [node.node, {spans: [{from: 0, state: node.status}], marks: []}]));
   const common = {spans: [], marks: []};
   ordered.forEach(({events}, place) => {
@@ -30,17 +28,27 @@ function lanes(ordered, nodes) {
       lane.spans.push({from: place, state: says[event]});
     }
   });
-  const names = new Intl.Collator(undefined, {numeric: true});
+  if (periods) usePeriods(found, ordered, periods);
   const rows = [...found].sort(([a], [b]) => names.compare(a, b));
-  const isEventful = ([, lane]) => lane.marks.length > 0 || lane.spans.some(span => span.state !== 'up');
+  const isEventful = ([, lane]) => lane.marks.length > 0 || lane.spans.some(span => span.state !== 'up' && !span.period?.ready);
   const shown = rows.length > 9 ? rows.filter(isEventful).slice(0, lanesMax) : rows;
   return {shown: [...common.marks.length ? [[null, common]] : [], ...shown], rest: rows.length - shown.length};
 }
 
+function usePeriods(found, ordered, periods) {
+  for (const lane of found.values()) lane.spans = [];
+  /** The place of the first decision from this number on. */
+  const place = seq => ordered.filter(each => Number(each.seq) < Number(seq ?? Infinity)).length;
+  for (const period of periods) {
+    const [from, to] = [place(period.decision), place(period.endDecision)];
+    if (from < to) found.get(period.node)?.spans.push({from, to, period});
+  }
+}
+
 /** The decisions around the selected one. `all` begins with the newest; `marked` is the decision for the comparison. */
-export function timeline(cluster, all, nodes, {here, marked}) {
+export function timeline(cluster, all, nodes, {here, marked, periods}) {
   const ordered = all.toReversed();
-  const {shown, rest} = lanes(ordered, nodes);
+  const {shown, rest} = lanes(ordered, nodes, periods);
   const width = ordered.length;
   const height = shown.length * laneHeight;
   const column = (seq, kind) => {
@@ -48,21 +56,22 @@ export function timeline(cluster, all, nodes, {here, marked}) {
     return place >= 0 && h('rect', {class: kind, x: place, y: 0, width: 1, height});
   };
   const lane = ([, {spans, marks}], row) => [
-    spans.filter(span => span.state !== 'gone').map(({from, to = width, state}) => {
+    spans.filter(span => span.state !== 'gone').map(({from, to = width, state, period}) => {
+      if (period) return bar(period, row, from, to);
       const thickness = {up: 2, suspect: 6, down: 10}[state] ?? 2;
       return h('rect', {class: state, x: from, y: row * laneHeight + (laneHeight - thickness) / 2, width: to - from, height: thickness});
     }),
-    marks.map(({place, tone}) => h('rect', {class: `mark ${tone}`, x: place + .2, y: row * laneHeight + 3, width: .6, height: laneHeight - 6})),
+    marks.map(({place, tone}) => h('rect', {class: `mark ${tone}`, x: place + (periods ? 0 : .2), y: row * laneHeight + 3, width: periods ? width / 400 : .6, height: laneHeight - 6})),
   ];
   return h('div.timeline', null,
     h('ol.names', null, shown.map(([name]) => h('li', null, name ? h('a', {href: view(cluster, 'node', name), title: name}, name) : 'cluster'))),
     h('div', null,
-      h('svg', {viewBox: `0 0 ${width} ${height}`, preserveAspectRatio: 'none', 'aria-hidden': 'true', style: {height: `${height}px`}},
+      h('svg', {viewBox: `0 0 ${width} ${height}`, preserveAspectRatio: 'none', 'aria-hidden': 'true', height},
         column(marked, 'marked'), column(here, 'here'), shown.map(lane),
         ordered.map((decision, place) => h('rect', {class: 'pick', x: place, y: 0, width: 1, height, 'data-do': 'pick', 'data-seq': decision.seq},
           h('title', null, `${decision.seq}: ${decision.events.map(event => event.sentence).slice(0, 4).join('\n')}`)))),
       axis(ordered)),
-    rest > 0 && h('p.quiet', null, `${rest.toLocaleString()} more nodes were always up.`));
+    rest > 0 && h('p.quiet', null, `${rest.toLocaleString()} more nodes are not shown.`));
 }
 
 /** The times below the decisions. All decisions have the same width, so a long pause is shown as text. */
@@ -76,9 +85,9 @@ function axis(ordered) {
 }
 
 /** The legend of the colours. */
-export function timelineKey() {
-  return h('ul.legend', {'aria-hidden': 'true'}, [['up', 'up'], ['suspect', 'silent'], ['down', 'down'], ['mark good', 'improvement'], ['mark warning', 'warning'], ['mark bad', 'problem or rejection']]
-    .map(([kind, text]) => h('li', null, h('span.stroke', {class: kind}), text)));
+export function timelineKey(isList) {
+  const states = isList ? readinessKey : [['up', 'up'], ['suspect', 'silent'], ['down', 'down']];
+  return key([...states, ['mark good', 'improvement'], ['mark warning', 'warning'], ['mark bad', 'problem or rejection']]);
 }
 
 const storyAgeMax = 10_000;
