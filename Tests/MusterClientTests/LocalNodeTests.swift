@@ -92,6 +92,18 @@ struct LocalNodeTests {
         }
     }
 
+    @Test func `a node with data copies nothing unless the order allows it`() async throws {
+        try await withFounder { world, _ in
+            let service = Service("own")
+            try await world.start("n2", service)
+            try await world.waitForWarning("muster add n2")
+            let answer = try await world.cluster.ask(
+                .replace("n1", with: "n2"), because: "test", as: "test")
+            #expect(answer.outcome == .failed)
+            #expect(await service.data == "own")
+        }
+    }
+
     @Test func `own data is overwritten only by request, and a removed service is stopped`()
         async throws
     {

@@ -11,6 +11,8 @@ final class MemoryCluster: Sendable {
     let log: String
     private let running = Mutex<[String: Task<Void, any Error>]>([:])
 
+    private let warnings = Mutex<[String]>([])
+
     private init(log: String) async throws {
         self.log = log
         cluster = try await Cluster("orders", log: log)
@@ -48,9 +50,22 @@ final class MemoryCluster: Sendable {
 
     @discardableResult
     func start(_ name: String, _ service: some ClusterService) async throws -> LocalNode {
-        let local = try await LocalNode(node(name), in: "orders", log: log) { _ in }
+        let local = try await open(node(name))
         running.withLock { $0[name] = Task { try await local.run(service) } }
         return local
+    }
+
+    /// A node that does not run yet.
+    func open(_ node: Node) async throws -> LocalNode {
+        try await LocalNode(node, in: "orders", log: log) { [self] line in
+            warnings.withLock { $0.append(line) }
+        }
+    }
+
+    func waitForWarning(_ part: String) async throws {
+        try await eventually("a node says \(part)") {
+            warnings.withLock { $0.contains { $0.contains(part) } }
+        }
     }
 
     @discardableResult
