@@ -32,7 +32,7 @@ package enum Table {
                 "Run",
                 [
                     DevCommand.command, CompanionProgram.demoCommand, ManagerCommand.command,
-                    RunCommand.command, AgentCheck.command, SetupCommands.command,
+                    AgentCheck.command, RunCommand.command, SetupCommands.command,
                     ServeCommand.command,
                     TokenCommands.command,
                     CompanionProgram.simulateCommand,

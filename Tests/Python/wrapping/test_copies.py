@@ -79,6 +79,16 @@ def test_a_copy_whose_source_dies_is_ended_and_taken_from_another(web):
     assert data_in(web.folder / "n3") == FIRST
 
 
+def test_a_copy_ends_when_its_join_is_cancelled(web):
+    web.found()
+    node = web.keep("n2", copy=f"{HALF}; echo $$ >$ROOT/copy; sleep 1000")
+    copy = running_copy(web)
+    web.run("cancel", "n2")
+    node.says("`muster add n2 --cluster web`")
+    assert state_of(copy) == "Z"
+    assert not (web.folder / "n2/muster-incoming").exists()
+
+
 def test_files_that_appear_during_a_copy_stay(web):
     web.found()
     node = web.keep("n2", copy=f"printf own >$ROOT/n2/a; {COPY}")

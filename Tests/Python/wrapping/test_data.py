@@ -54,6 +54,24 @@ def test_a_copy_over_a_running_member_stops_its_program_first(web):
     assert len(node.children()) == 2
 
 
+def test_a_copy_that_was_half_in_place_is_no_data(web):
+    web.found()
+    folder = web.disk("n2", half="x", **{"muster-copy": "incomplete\n"})
+    web.keep("n2", program=("sh", "-c", "echo has $(ls $ROOT/n2 | grep -v muster-).; exec sleep 1000")).says("has a.")
+    assert data_in(folder) == FIRST
+
+
+def test_an_unfinished_copy_that_a_person_adopts_stays_the_data(web):
+    web.found().stop()
+    web.disk("n2", half="x", **{"muster-copy": "incomplete\n"})
+    node = web.keep("n2")
+    node.says("no member with the data")
+    web.run("adopt", "--identity-of", "n2", "--risk-protected", "--reason", "nothing else is left")
+    web.shows("n2", ready=True)
+    node.stop()
+    web.shows("n2", ready=True, address=web.keep("n2").address)
+
+
 def test_a_second_wrapper_on_one_folder_is_refused(web):
     web.found()
     second = web.keep("n2", disk="n1")
@@ -152,8 +170,8 @@ def test_a_restored_log_is_the_same_list(web):
     founder.stop()
     web.run("restore", web.folder / "backup", "--log", f"sqlite:{web.folder}/restored.db")
     web.begin_log("restored.db")
-    node = web.keep("n1")
-    web.shows("n1", ready=True, address=node.address)
+    web.keep("n1", port=founder.port)
+    web.shows("n1", ready=True, start="2")
 
 
 @pytest.mark.parametrize("host", ["-oProxyCommand=x", "a;b", "$(touch x)", "../b"])

@@ -58,6 +58,18 @@ def test_on_a_terminal_the_program_reads_its_input_and_gets_ctrl_c_after_the_pau
         os.close(end)
 
 
+def test_by_default_a_follower_has_dropped_the_node_before_its_program_gets_the_signal(web):
+    web.wrap("w1")
+    script = "trap 'cp $ROOT/loaded $ROOT/seen; exit' TERM; echo set; sleep 1000 & wait"
+    web.start("w2", [web.program, "run", "--node", "w2", "--address", "127.0.0.1:2", "--check", "true", "--", "sh", "-c", script])
+    wrapper, loaded = web.processes[-1], web.folder / "loaded"
+    web.start("follow", [web.program, "follow", "--each", "{node}", "--to", web.folder / "list", "--then", "cp $ROOT/list $ROOT/loaded"])
+    wait_for("the proxy has both", lambda: loaded.exists() and loaded.read_text() == "w1\nw2\n")
+    wrapper.terminate()
+    wrapper.wait(PATIENCE)
+    assert (web.folder / "seen").read_text() == "w1\n"
+
+
 def test_the_entry_point_of_the_guide_works_as_the_first_process(web):
     machine = ["unshare", "--map-root-user", "--pid", "--fork", "--mount-proc", "--kill-child"]
     if subprocess.run([*machine, "true"], check=False).returncode:

@@ -100,9 +100,11 @@ class Wrappers(Muster):
             (folder / file).write_text(text)
         return folder
 
-    def keep(self, node: str, *options: object, disk: str = "", copy: str = COPY, program: tuple[object, ...] = IDLE) -> Wrapped:
+    def keep(self, node: str, *options: object, disk: str = "", copy: str = COPY, program: tuple[object, ...] = IDLE,
+             port: int = 0) -> Wrapped:
         """A node with data, in the folder with the name of the node or `disk`."""
-        folder, port = self.disk(disk or node), free_ports(1)[0]
+        folder, port = self.disk(disk or node), port or free_ports(1)[0]
+        (self.folder / str(port)).unlink(missing_ok=True)
         (self.folder / str(port)).symlink_to(folder)
         return self.wrap(node, "--data", folder, "--copy", copy, *options, program=program, port=port)
 

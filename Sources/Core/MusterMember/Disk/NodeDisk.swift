@@ -134,9 +134,12 @@ struct NodeDisk {
         else { return }
         if record.isSynced {
             try await takeOver()
-            // Otherwise a founder that restarts before its first write would seem to have lost its data.
-            if sighting == nil, try await !Self.hasData(service) {
-                try await CopyMarker(folder: folder, store: store).write(.empty)
+            // Otherwise a founder that restarts before its first write would seem to have lost its data,
+            // and so would a node whose unfinished copy a person has adopted.
+            let hasData = try await Self.hasData(service)
+            if hasData || sighting == nil {
+                try await CopyMarker(folder: folder, store: store).write(
+                    hasData ? .settled : .empty)
             }
         }
         try await folder.replace(.list, with: SummedLine.encode(new))

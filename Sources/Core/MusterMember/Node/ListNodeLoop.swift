@@ -230,6 +230,8 @@ struct ListNodeLoop {
     }
 
     private mutating func hold(_ record: ListMemberRecord, in membership: Membership) async {
+        // The list has no open copy for such a node.
+        if record.isSynced || record.refusal != nil { await copier.end() }
         if record.isSynced { hasUnconfirmedCopy = false }
         do {
             try await disk.note(record, asking: service)

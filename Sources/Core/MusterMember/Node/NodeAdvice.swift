@@ -52,9 +52,9 @@ struct NodeAdvice {
             } else {
                 "it has data of its own"
             }
-        let keep = "\(origin). \(adopt) makes that the data of the list"
-        return record.founded == nil
-            ? keep : "\(keep); \(command("add")) gives the node a copy from a member instead"
+        if record.founded == nil { return "\(origin). \(adopt) makes that the data of the list" }
+        return "\(origin). \(command("add")) replaces that with a copy from a member. "
+            + "\(adopt) makes it the data of the list instead, which other members may have to copy"
     }
 
     private func command(_ words: String) -> String {

@@ -39,7 +39,7 @@ enum RunCommand {
                 "the program and its arguments, after --; it has to stay in the foreground",
                 count: .any)
         ],
-        options: [CommonOptions.cluster] + nodeOptions + dataOptions,
+        options: [cluster] + nodeOptions + dataOptions,
         exitCodes: [.conflict, .notPermitted]
     ) { call in
         let settings = try RunSettings(call)
@@ -58,6 +58,10 @@ enum RunCommand {
         // The code is the program's. Threads may still wait for the log.
         _exit(await wrapper.run())
     }
+
+    private static let cluster = CommandOption(
+        "cluster", "c", value: "CLUSTER", .listed(by: ["clusters"]),
+        "the name of the list; its first node founds it", isSetting: true)
 
     /// None is a setting, so that those of an agent on the same machine do not count.
     private static let nodeOptions = [

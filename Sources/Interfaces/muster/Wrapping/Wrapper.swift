@@ -68,6 +68,9 @@ struct Wrapper {
             await runNode()
             hasEnded.update { $0 = true }
         }
+        if settings.folder != nil {
+            logger.notice("the program starts when \(settings.node.name) is a member with the data")
+        }
         startWhenPossible()
         let ending = await follow()
 
