@@ -1,5 +1,6 @@
 import Glibc
 import MusterRuntime
+import MusterValues
 
 /// Lets a thread wait until the log has changed or its bell rings.
 ///
@@ -10,7 +11,7 @@ import MusterRuntime
 ///
 /// Every 200 ms the waiting thread also checks the log without an event. This finds the commits of
 /// other programs, and of writers that died before they set the times. Without inotify it checks
-/// every 10 ms.
+/// every 10 ms. Each node of a list waits for topics that only managers write, and checks those every 2 s.
 ///
 /// Thread: the one that waits.
 final class ChangeWatch {
@@ -26,8 +27,9 @@ final class ChangeWatch {
     deinit { if changes >= 0 { close(changes) } }
 
     /// Waits for a change, a ring or the limit. May return early without a reason.
-    func wait(atMost limit: Duration) {
-        let pollMax: Duration = changes >= 0 ? .milliseconds(200) : .milliseconds(10)
+    func wait(for positions: [Position], atMost limit: Duration) {
+        let isOfNode = positions.allSatisfy { [.members, .commands].contains($0.partition.topic) }
+        let pollMax: Duration = .milliseconds(changes < 0 ? 10 : isOfNode ? 2000 : 200)
         bell.wait(atMost: min(limit, pollMax), or: changes)
     }
 

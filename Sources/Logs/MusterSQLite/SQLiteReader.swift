@@ -117,7 +117,7 @@ extension SQLiteReader {
                     try scan.next(look.positions, generation: look.generation, max: look.max)
                 }
                 if deliver(result, of: look) { continue }
-                watch.wait(atMost: look.deadline - ContinuousClock.now)
+                watch.wait(for: look.positions, atMost: look.deadline - ContinuousClock.now)
             }
         }
     }

@@ -5,7 +5,6 @@
 Without --log it uses a new SQLite log. Only that gives the times.
 """
 import argparse
-import json
 import os
 import pathlib
 import re
@@ -71,7 +70,7 @@ def after_kill(web: Wrappers, name: str) -> float:
     count = len(rows(web.file, "events"))
     os.kill(node.child(), signal.SIGKILL)
     seconds = seconds_until(lambda: len(rows(web.file, "events")) > count, every=0.0005)
-    assert any("signal 9" in json.loads(value).get("reason", "") and name.encode() in value for _, value in rows(web.file, "events"))
+    assert "signal 9" in web.facts("nodeDown", name)[0]["reason"]
     return seconds
 
 

@@ -1,3 +1,4 @@
+internal import Dispatch
 internal import MusterDisk
 internal import MusterRuntime
 internal import MusterValues
@@ -5,7 +6,7 @@ internal import Synchronization
 
 /// The files `muster-…` in the data directory of a node, which this process has locked.
 ///
-/// Each call waits for the disk on a thread of its own, even if its task is cancelled. Errors are
+/// Each call waits for the disk on a queue, even if its task is cancelled. Errors are
 /// `ClientError.folder`.
 final class DataFolder: Sendable {
     enum File: String, CaseIterable {
@@ -20,6 +21,8 @@ final class DataFolder: Sendable {
     /// Nil after the release.
     private let lock = Mutex<LocalFile?>(nil)
 
+    private let queue = DispatchQueue(label: "muster.folder")
+
     private static let fileBytesMax = 64 * 1024
 
     private init(_ path: String) { self.path = path }
@@ -30,7 +33,7 @@ final class DataFolder: Sendable {
     ///
     /// - Throws: an error if it is in use, or has a damaged identity.
     static func open(_ path: String) async throws -> DataFolder {
-        let folder = try await onDisk {
+        let folder = try await onDisk(DispatchQueue(label: "muster.folder")) {
             try LocalFile.makeFolder(path)
             let folder = DataFolder(try LocalFile.resolve(path))
             try folder.takeLock()
@@ -62,7 +65,7 @@ final class DataFolder: Sendable {
 
     /// - Returns: true if the directory was emptied or replaced, or another file system is there now.
     func lockAgainIfDisplaced() async throws -> Bool {
-        try await Self.onDisk { [self] in
+        try await Self.onDisk(queue) { [self] in
             if lock.withLock({ $0?.isDisplaced }) == false { return false }
             release()
             try takeLock()
@@ -72,14 +75,14 @@ final class DataFolder: Sendable {
 
     /// Nil if the file does not exist.
     func read(_ file: File) async throws -> [UInt8]? {
-        try await Self.onDisk { [name = name(file)] in
+        try await Self.onDisk(queue) { [name = name(file)] in
             try LocalFile.read(name, max: Self.fileBytesMax)
         }
     }
 
     /// Durably replaces a file. After a crash, the old or the new content exists completely.
     func replace(_ file: File, with bytes: [UInt8]) async throws {
-        try await Self.onDisk { [name = name(file)] in
+        try await Self.onDisk(queue) { [name = name(file)] in
             _ = try LocalFile.replace(name, with: bytes)
             try LocalFile.keepNames(of: name)
         }
@@ -95,11 +98,13 @@ final class DataFolder: Sendable {
         lock.withLock { $0 = file }
     }
 
-    private static func onDisk<Value: Sendable>(_ body: @escaping @Sendable () throws -> Value)
+    private static func onDisk<Value: Sendable>(
+        _ queue: DispatchQueue, _ body: @escaping @Sendable () throws -> Value
+    )
         async throws -> Value
     {
         do {
-            return try await BlockingThread.run(body)
+            return try await queue.answer(body)
         } catch {
             throw ClientError.folder("\(error)")
         }

@@ -1,3 +1,4 @@
+import Dispatch
 import MusterAgent
 import MusterMember
 import MusterRuntime
@@ -15,8 +16,11 @@ struct FolderService: ClusterService {
     /// Returns when the program does not run, or throws if the task is cancelled.
     let stopProgram: @Sendable () async throws -> Void
 
+    /// A new thread for each look would double the work of an idle wrapper.
+    private static let looks = DispatchQueue(label: "muster.data")
+
     var hasData: Bool {
-        get async throws { try await BlockingThread.run { try folder.hasData() } }
+        get async throws { try await Self.looks.answer { try folder.hasData() } }
     }
 
     func fetch(from source: CopySource) async throws {

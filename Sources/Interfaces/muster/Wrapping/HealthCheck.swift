@@ -1,3 +1,4 @@
+import Dispatch
 import MusterAgent
 import MusterRuntime
 
@@ -22,6 +23,7 @@ struct HealthCheck: Sendable {
     /// A folder without which the check fails; nil if there is none.
     let folder: String?
 
+    private static let queue = DispatchQueue(label: "muster.check")
     /// A program that starts is asked more often, so that it gets its traffic soon.
     private static let firstPause = Duration.milliseconds(20)
     /// Until then, nobody is told that a program which starts fails its check.
@@ -61,7 +63,9 @@ struct HealthCheck: Sendable {
         switch kind {
         case .none: return nil
         case .probe(let probe):
-            return await probe.look(limit: limit).map { "its check of \(probe.url) fails: \($0)" }
+            return await probe.look(limit: limit, on: Self.queue).map {
+                "its check of \(probe.url) fails: \($0)"
+            }
         case .command(let command):
             do {
                 let child = try children.startQuestion(command)

@@ -45,6 +45,8 @@ struct RunSettings: Sendable {
         (node.address, node.zone, node.lease) = (address ?? "", call.text("zone") ?? "", lease)
         node.labels = Dictionary(call.pairs("label").map { ($0.key, $0.value) }) { $1 }
         (node.hasDataInFolder, node.outlivesLossOfName) = (true, true)
+        // Without a folder, there is nothing to look at.
+        if folder == nil { node.reportInterval = .seconds(10) }
         self.node = node
     }
 

@@ -1,4 +1,5 @@
 internal import CLibcurl
+package import Dispatch
 internal import Glibc
 internal import MusterCurl
 internal import MusterRuntime
@@ -51,6 +52,11 @@ package struct HTTPExchange: Sendable {
 
     /// Runs the request on its own thread.
     package func run() async throws(Failure) -> Answer { try await BlockingThread.run(exchange) }
+
+    /// The same on a serial queue, which is cheaper for frequent requests. The process must ignore SIGPIPE.
+    package func run(on queue: DispatchQueue) async throws(Failure) -> Answer {
+        try await queue.answer { () throws(Failure) in try exchange() }
+    }
 
     private func exchange() throws(Failure) -> Answer {
         guard let curl = CurlHandle(url: place.url, limit: limit, bodyMax: Self.bodyMax) else {

@@ -1,3 +1,4 @@
+package import Dispatch
 package import MusterModel
 
 /// A service that is observed from outside: its node and its URL.
@@ -20,12 +21,16 @@ package struct Probe: Hashable, Sendable {
 
     /// Checks the service once.
     ///
+    /// - Parameter queue: as for `HTTPExchange.run(on:)`; nil: a new thread.
     /// - Returns: why the check failed; nil if the service answers. For HTTP this means a status
     ///   below 400.
-    package func look(limit: Duration, security: TLSFiles = TLSFiles()) async -> String? {
+    package func look(
+        limit: Duration, security: TLSFiles = TLSFiles(), on queue: DispatchQueue? = nil
+    ) async -> String? {
         do throws(HTTPExchange.Failure) {
-            let answer = try await HTTPExchange(place: place, limit: limit, security: security)
-                .run()
+            let exchange = HTTPExchange(place: place, limit: limit, security: security)
+            let answer =
+                if let queue { try await exchange.run(on: queue) } else { try await exchange.run() }
             return answer.status < 400 ? nil : "it answers with the status \(answer.status)"
         } catch {
             return error.description
