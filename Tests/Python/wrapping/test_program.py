@@ -50,6 +50,12 @@ def test_a_program_inherits_no_file_of_muster(web):
     assert sorted(os.listdir(f"/proc/{child}/fd")) == ["0", "1", "2"]
 
 
+def test_a_program_gets_the_files_that_the_shell_has_opened(web):
+    done = subprocess.run(["bash", "-c", '"$MUSTER" run -- cat <(echo settings)'], env=web.environment, capture_output=True,
+                          text=True, timeout=PATIENCE, check=True)
+    assert done.stdout == "settings\n"
+
+
 def test_a_stop_first_ends_the_readiness_and_a_node_without_data_leaves(web):
     node = web.serve("w1", pause="1h")
     web.shows("w1", ready=True)

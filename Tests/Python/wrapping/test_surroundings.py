@@ -1,6 +1,5 @@
 """The wrapper on a terminal, under systemd, as the first process of a container, and on the other kinds of log."""
 import contextlib
-import datetime
 import json
 import os
 import pathlib
@@ -117,11 +116,7 @@ def test_the_unit_of_the_guide_restarts_its_program_and_pauses_before_a_stop(web
                          for reason in ("unready", "notMember"))
         assert web.facts("nodeUnready", "w1")[-1]["reason"] == "it stops"
         assert "by signal 15" in web.facts("nodeDown", "w1")[-1]["reason"]
-        assert seconds(down) - seconds(unready) > 1
-
-
-def seconds(record) -> float:
-    return datetime.datetime.fromisoformat(record["at"]).timestamp()
+        assert int(down["at"]) - int(unready["at"]) > 1000
 
 
 def test_over_https_the_credential_of_a_node_is_enough_and_an_outage_stops_nothing():

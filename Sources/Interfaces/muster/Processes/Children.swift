@@ -1,4 +1,5 @@
 import Glibc
+import MusterAgent
 import MusterRuntime
 import Synchronization
 
@@ -55,6 +56,10 @@ final class Children: Sendable {
     private let running = Mutex<[pid_t: Entry]>([:])
     private let nothing = open("/dev/null", O_RDWR | O_CLOEXEC)
 
+    /// The open files that this process has got from its parent, and passes on.
+    private let inherited = Children.filesThatPassOn()
+
+    /// Call it before a log is opened.
     init(environment: [String: String]) { self.environment = environment }
 
     /// Starts a program with the input and output of this process. It dies with this process.
@@ -91,10 +96,20 @@ final class Children: Sendable {
         }
     }
 
+    private static func filesThatPassOn() -> Set<Int32> {
+        // Without /proc, all files stay as they are.
+        let names = (try? LocalFile.names(in: "/proc/self/fd")) ?? []
+        return Set(names.compactMap { Int32($0) }.filter { fcntl($0, F_GETFD) == 0 })
+    }
+
     private func start(
         _ words: [String], _ environment: [String: String], _ streams: (Int32, Int32, Int32),
         tether: Tether?, lastSignal: Int32
     ) throws(ChildProcess.Problem) -> Child {
+        // libcurl opens some files that would pass on.
+        for file in Self.filesThatPassOn().subtracting(inherited) {
+            _ = fcntl(file, F_SETFD, FD_CLOEXEC)
+        }
         // With the lock, `noteEnds` cannot look for a child before it is known.
         try running.withLock { running throws(ChildProcess.Problem) in
             do throws(ChildProcess.Problem) {

@@ -43,6 +43,7 @@ enum RunCommand {
         exitCodes: [.conflict, .notPermitted]
     ) { call in
         let settings = try RunSettings(call)
+        let children = Children(environment: settings.environment)
         let opener = try await LogOpener(call)
         let node: LocalNode
         do {
@@ -54,7 +55,7 @@ enum RunCommand {
         } catch ClientError.folder(let reason) {
             throw CommandError(.conflict, "\(reason)")
         }
-        var wrapper = Wrapper(settings, node: node, logger: call.logger)
+        var wrapper = Wrapper(settings, node: node, children: children, logger: call.logger)
         // The code is the program's. Threads may still wait for the log.
         _exit(await wrapper.run())
     }

@@ -54,9 +54,8 @@ struct Wrapper {
     private var pending: (signal: Int32, due: ContinuousClock.Instant)?
     private var waitingCopy: Watched<Bool>?
 
-    init(_ settings: RunSettings, node: LocalNode, logger: Logger) {
-        (self.settings, self.node, self.logger) = (settings, node, logger)
-        children = Children(environment: settings.environment)
+    init(_ settings: RunSettings, node: LocalNode, children: Children, logger: Logger) {
+        (self.settings, self.node, self.children, self.logger) = (settings, node, children, logger)
     }
 
     /// - Returns: the exit code of the wrapper.
