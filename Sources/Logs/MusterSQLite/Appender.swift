@@ -125,7 +125,9 @@ extension Appender {
             readers.ring()
         }
         for (submission, result) in zip(submissions, results) { submission.completion(result) }
-        ChangeWatch.announce(walPath: group.table.database.walPath)
+        ChangeWatch.announce(
+            walPath: group.table.database.walPath,
+            ofHeartbeats: group.written.keys.allSatisfy { $0.topic == .heartbeats })
     }
 
     /// The number of these submissions that fit into one transaction, at least one.
