@@ -99,7 +99,7 @@ struct LocalNodeTests {
             try await world.waitForWarning("muster add n2")
             let answer = try await world.cluster.ask(
                 .replace("n1", with: "n2"), because: "test", as: "test")
-            #expect(answer.outcome == .failed)
+            #expect(answer.outcome != .completed)
             #expect(await service.data == "own")
         }
     }

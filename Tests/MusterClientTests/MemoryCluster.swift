@@ -1,6 +1,7 @@
 import Foundation
 import MusterClient
 import MusterManager
+import MusterTesting
 import Synchronization
 import Testing
 

@@ -111,7 +111,7 @@ final class Children: Sendable {
             _ = fcntl(file, F_SETFD, FD_CLOEXEC)
         }
         // With the lock, `noteEnds` cannot look for a child before it is known.
-        try running.withLock { running throws(ChildProcess.Problem) in
+        return try running.withLock { running throws(ChildProcess.Problem) in
             do throws(ChildProcess.Problem) {
                 let id = try ChildProcess.start(
                     words, environment: environment.map { "\($0)=\($1)" }, streams: streams,
