@@ -59,6 +59,9 @@ def problem(line):
     if path is None or not help_of(*path):
         return f"there is no command {' '.join(words[:2])}"
     for word in words[len(path):]:
+        # The rest belongs to the program of `muster run`.
+        if word == "--":
+            break
         option = re.match(r"--[a-z][a-z-]*|-[a-z]$", word)
         if option and not re.search(rf"(?m)^ +(?:-\w, )?{option[0]}\b(?!-)", help_of(*path) + common()) \
                 and not re.search(rf"(?m)^ +{option[0]}, ", help_of(*path) + common()):
