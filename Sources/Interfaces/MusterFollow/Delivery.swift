@@ -73,15 +73,14 @@ package struct Delivery: Sendable {
         let bytes = Array(rendered.text.utf8)
         outcome.conditions = rendered.omissions
         do throws(LocalProblem) {
-            let old = try await BlockingThread.run(file.content)
-            if old == bytes || old != nil && !list.isKnown { return }
-            if rendered.count == 0, old != nil, !settings.allowsEmpty {
+            if rendered.count == 0, !settings.allowsEmpty || !list.isKnown {
                 outcome.isWithheld = true
-                outcome.conditions.append(
-                    "the list is empty, so \(file.path) stays as it is; --allow-empty would replace it"
+                guard list.isKnown else { return }
+                return outcome.conditions.append(
+                    "the list is empty, so \(file.path) is not written; --allow-empty would write it"
                 )
-                return
             }
+            if try await BlockingThread.run(file.content) == bytes { return }
             let draft = try await BlockingThread.run { () throws(LocalProblem) in
                 try file.draft(bytes)
             }

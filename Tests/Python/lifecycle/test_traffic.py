@@ -144,7 +144,7 @@ def test_status_and_why_name_a_displaced_node():
             orders.publish("node-up", name, "--address", "a:80")
         assert finding(orders, "nodeDisplaced")["nodes"] == ["n1"]
         assert severities(orders) == [("nodeDisplaced", "problem")]
-        assert "n2 has the address a:80" in orders.ask("why", "n1")["answer"]
+        assert "n2 has started with the address a:80" in orders.ask("why", "n1")["answer"]
 
 
 @pytest.mark.parametrize(("start", "heartbeat", "words"), [

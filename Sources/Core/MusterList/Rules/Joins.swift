@@ -67,6 +67,12 @@ enum Joins {
         let hasOtherData = founds ? node.profile.founded != nil : node.hasOwnData
         if policy.hasData && hasOtherData { return .ownData(node.name) }
         if node.isMember { return nil }
+        // An empty founder would take the place of the data that waits for a person.
+        if founds, policy.hasData,
+            draft.list.nodes.all.contains(where: { $0.profile.founded != nil })
+        {
+            return .noSource(node.name)
+        }
         return policy.restrictsJoins && !policy.listed.contains(node.name)
             ? .notListed(node.name) : nil
     }

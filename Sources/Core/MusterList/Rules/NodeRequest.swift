@@ -131,6 +131,11 @@ struct NodeRequest {
         if draft.node.removal != nil && !draft.node.isLeaving {
             return draft.record(.removalCancelled(why: .request))
         }
+        if let successor = draft.node.replacement.flatMap({ draft.list.nodes[$0.successor] }),
+            successor.isSynced
+        {
+            return Replacements.fail(because: .superseded(draft.name, by: request.id), &draft)
+        }
         guard draft.node.isCandidate else { throw .nothingToCancel(draft.name) }
         exclude(&draft)
     }

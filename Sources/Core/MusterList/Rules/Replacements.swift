@@ -13,15 +13,18 @@ enum Replacements {
         guard member.isMember else { throw .notMember(old) }
         guard new.liveness == .up else { throw .nodeDown(successor) }
         if new.isLeaving { throw .ended(successor, .nodeLeaves) }
-        if new.isSynced { return try NodeRequest(request).carryOut(.remove, of: old, &draft) }
+        if new.isSynced, !isWarmingUp(new, beside: member) {
+            return try NodeRequest(request).carryOut(.remove, of: old, &draft)
+        }
 
         if let open = member.replacement { throw .beingReplaced(old, by: open.successor) }
         if !request.overridesHold, let refusal = draft.refusalIfHeld(member) { throw refusal }
         if member.mayHaveNewestData && !request.acceptsLoss { throw .newestData(old) }
-        if draft.policy.hasData && new.hasOwnData { throw .ownData(successor) }
+        if draft.policy.hasData && !new.isSynced && new.hasOwnData { throw .ownData(successor) }
         let replacement = Replacement(
             successor: successor, request: request.id, acceptsLoss: request.acceptsLoss)
         draft.record(.node(old, .standing(.replacementRequested(replacement))))
+        if new.isSynced { return draft.record(.request(request.id, .accepted)) }
         try NodeRequest(request).carryOut(.add(role: nil, store: nil), of: successor, &draft)
     }
 
@@ -30,19 +33,31 @@ enum Replacements {
         guard let replacement = draft.node.replacement else { return }
         let successor = draft.list.nodes[replacement.successor]
         if successor?.requests.contains(replacement.request) == true { return }
+        if let successor, isWarmingUp(successor, beside: draft.node) { return }
         let obstacle =
-            successor?.isSynced == true
+            successor?.isSynced == true && successor?.liveness == .up
+                && successor?.isLeaving == false
             ? draft.whole.refusalIfSuspended
                 ?? (replacement.acceptsLoss ? nil : DataTrust.refusalIfDataIsNeeded(draft))
-            : .notMember(replacement.successor)
+            : .nodeDown(replacement.successor)
         guard let obstacle else {
             draft.remove(because: .request)
             return draft.record(.excluded)
         }
+        fail(because: obstacle, &draft)
+    }
+
+    /// Ends the replacement of the member, which stays.
+    static func fail(because obstacle: ListRefusal, _ draft: inout NodeDraft) {
+        guard let request = draft.node.replacement?.request else { return }
         draft.record(.replacementEnded)
-        if draft.list.isOpen(replacement.request) {
-            draft.whole.record(.request(replacement.request, .failed(obstacle)))
-        }
+        if draft.list.isOpen(request) { draft.whole.record(.request(request, .failed(obstacle))) }
+    }
+
+    /// Whether the successor has the data, but cannot take over the traffic of the old member yet.
+    static func isWarmingUp(_ successor: ListedNode, beside old: ListedNode) -> Bool {
+        successor.isSynced && successor.liveness != .down && !successor.isLeaving
+            && successor.notReady != nil && old.notReady == nil
     }
 }
 

@@ -76,7 +76,7 @@ struct ListWords {
                 risk:
                     "\(node) is the last choice as a source, and no confirmed member is given up for it",
                 [
-                    "let its nodeUp name its disk, or say that it has data",
+                    "let its nodeUp say that it has data",
                     step("if \(node) has the data", .adopt(node: node)),
                 ])
         case .rivalRefused:
@@ -191,7 +191,13 @@ struct ListWords {
                 "\(node) may have the newest data, because it has run after the members that are up now",
                 risk:
                     "these members may serve older data; Muster keeps \(node), and does not overwrite it",
-                ["start \(node)", removal])
+                [
+                    "start \(node)",
+                    step(
+                        "then, for each member that does not catch up by itself",
+                        .replace(node: Self.anyNode, with: Self.anyNode)),
+                    removal,
+                ])
         }
         return ofNode(
             "\(node) has the last confirmed data, and is no source now; nothing confirms the data of "

@@ -44,7 +44,7 @@ struct StandingWords {
                 case .address: "the address \(node.profile.address)"
                 case .disk: "the disk \(node.profile.store ?? .unknown)"
                 }
-            return "\(node.name) is displaced: \(displacement.by) has \(object) too"
+            return "\(node.name) is displaced: \(displacement.by) has started with \(object)"
         }
     }
 

@@ -61,7 +61,7 @@ enum FollowCommand {
             CommandOption(
                 "command-limit", value: "TIME", .duration, "the time limit of each command",
                 default: "30s"),
-            CommandOption(flag: "allow-empty", summary: "let an empty list replace the file"),
+            CommandOption(flag: "allow-empty", summary: "write the file also if the list is empty"),
         ],
         exitCodes: [.unhealthy, .notFound, .notPermitted, .interrupted, .terminated]
     ) { call in
