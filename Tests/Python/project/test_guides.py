@@ -49,7 +49,8 @@ def told(text):
 def problem(line):
     """What is wrong with a command; None if nothing is."""
     try:
-        words = shlex.split(re.split(r"\s#|\s[|>&]|;", line)[0])[1:]
+        # The command ends at a comment or an operator outside of quotes.
+        words = shlex.split(re.match(r"""(?:'[^']*'|"[^"]*"|(?!\s[#|>&]|;).)*""", line)[0])[1:]
     except ValueError as error:
         return str(error)
     path = next((tuple(words[:count]) for count in (3, 2, 1) if tuple(words[:count]) in commands()), None)
