@@ -2,9 +2,10 @@
 import os
 import shutil
 import signal
+import sys
 
 import pytest
-from fixtures.patience import wait_for
+from fixtures.patience import free_ports, wait_for
 
 from wrapping.wrappers import data_in, signal_all
 
@@ -86,6 +87,37 @@ def test_a_program_that_hangs_is_not_ready_and_returns(web):
     assert "does not answer in time" in node.said()
     os.kill(node.child(), signal.SIGCONT)
     web.shows("w1", ready=True)
+
+
+def listening(web, manner: str):
+    """A server under the default check, after ten checks. The kernel would take 4,096 connections in its place."""
+    server = """
+import socket, sys
+listener, kept = socket.create_server(("127.0.0.1", int(sys.argv[1])), backlog=4096), []
+while True:
+    kept.append(listener.accept()[0])
+    if sys.argv[2] == "closes":
+        kept.pop().close()
+    print("taken", flush=True)
+"""
+    port = free_ports(1)[0]
+    node = web.wrap("w1", "--check-every", "50ms", program=(sys.executable, "-c", server, port, manner), port=port, check=None)
+    wait_for("ten checks have passed", lambda: node.said().splitlines().count("taken") >= 10)
+    web.shows("w1", ready=True)
+    return node
+
+
+def test_the_default_check_notices_a_program_that_hangs(web):
+    node = listening(web, "closes")
+    os.kill(node.child(), signal.SIGSTOP)
+    web.shows("w1", notReady="unready")
+    assert "does not answer in time" in node.said()
+    os.kill(node.child(), signal.SIGCONT)
+    web.shows("w1", ready=True)
+
+
+def test_the_default_check_passes_for_a_program_that_keeps_its_connections(web):
+    assert "is not ready" not in listening(web, "keeps").said()
 
 
 def test_a_check_that_hangs_is_ended(web):

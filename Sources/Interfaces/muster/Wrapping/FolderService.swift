@@ -28,7 +28,7 @@ struct FolderService: ClusterService {
         guard let address = HostPort(plain: source.address) else {
             throw CommandRefusal("the address of \(source.node) is no plain HOST:PORT")
         }
-        logger.notice("the data is copied from \(source.node) at \(source.address)")
+        logger.notice("a copy from \(source.node) at \(source.address) begins")
         try await discardingAfterError {
             try await BlockingThread.run { try folder.makeEmptyIncoming() }
             let variables = [

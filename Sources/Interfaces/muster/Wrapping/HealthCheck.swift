@@ -5,7 +5,8 @@ import MusterRuntime
 /// Asks a program again and again whether it can take traffic.
 struct HealthCheck: Sendable {
     enum Kind: Sendable {
-        case probe(Probe)
+        case connection(ConnectionCheck)
+        case request(Probe)
         case command(String)
         /// It always passes.
         case none
@@ -16,7 +17,7 @@ struct HealthCheck: Sendable {
         case fails(String)
     }
 
-    let kind: Kind
+    var kind: Kind
     let interval: Duration
     /// How long one check may take.
     let limit: Duration
@@ -30,7 +31,7 @@ struct HealthCheck: Sendable {
     private static let startTime = Duration.seconds(5)
 
     /// Tells each change of the verdict, until the task is cancelled.
-    func run(_ children: Children, tell: (Verdict) -> Void) async throws {
+    mutating func run(_ children: Children, tell: (Verdict) -> Void) async throws {
         var streak = CheckStreak()
         var complainsAt: ContinuousClock.Instant? = .now + Self.startTime
         var pause = Self.firstPause
@@ -58,11 +59,15 @@ struct HealthCheck: Sendable {
     }
 
     /// - Returns: why the check fails; nil if it passes.
-    private func look(_ children: Children) async -> String? {
+    private mutating func look(_ children: Children) async -> String? {
         if let folder, !LocalFile.exists(folder) { return "the folder \(folder) is gone" }
         switch kind {
         case .none: return nil
-        case .probe(let probe):
+        case .connection(var check):
+            let failure = await check.look(limit: limit, on: Self.queue)
+            kind = .connection(check)
+            return failure.map { "its check of tcp://\(check.place.authority) fails: \($0)" }
+        case .request(let probe):
             return await probe.look(limit: limit, on: Self.queue).map {
                 "its check of \(probe.url) fails: \($0)"
             }

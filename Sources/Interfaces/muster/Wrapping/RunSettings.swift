@@ -60,7 +60,7 @@ struct RunSettings: Sendable {
         guard let name = words.first else { return [] }
         guard !name.isEmpty, let path = RealPath.search(name, call.context.environment) else {
             throw .usage(
-                "there is no program \"\(name)\" that may be run",
+                "\"\(name)\" is not found, or is not executable",
                 advice: "give its path, and each of its arguments as a word of its own")
         }
         return [path] + words.dropFirst()
@@ -111,7 +111,9 @@ struct RunSettings: Sendable {
         }
         guard text.drop(while: \.isLetter).hasPrefix("://") else { return .command(text) }
         do {
-            return .probe(try Probe(node: node, url: text))
+            let probe = try Probe(node: node, url: text)
+            return probe.place.scheme == "tcp"
+                ? .connection(ConnectionCheck(probe.place)) : .request(probe)
         } catch {
             throw .usage("--check \(error.description)")
         }

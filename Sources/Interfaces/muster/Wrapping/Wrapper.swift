@@ -187,7 +187,8 @@ struct Wrapper {
                 return Ending(code: 126, reason: "\(path) cannot be started: \(error)")
             }
         }
-        checking = Task { [check = settings.check, children, mailbox] in
+        checking = Task { [settings, children, mailbox] in
+            var check = settings.check
             try await check.run(children) { mailbox.send(.checked($0)) }
         }
         return nil

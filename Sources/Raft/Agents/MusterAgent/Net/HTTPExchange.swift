@@ -58,7 +58,29 @@ package struct HTTPExchange: Sendable {
         try await queue.answer { () throws(Failure) in try exchange() }
     }
 
+    /// For a `tcp` URL: connects, ends its side of the connection, and waits for the server's program.
+    ///
+    /// - Returns: whether the server has sent anything or closed the connection within `patience`.
+    package func knock(for patience: Duration, on queue: DispatchQueue) async throws(Failure)
+        -> Bool
+    {
+        try await queue.answer { () throws(Failure) in
+            let curl = try perform().curl
+            return withExtendedLifetime(curl) {
+                shutdown(curl.socket, Int32(SHUT_WR))
+                var wanted = pollfd(fd: curl.socket, events: Int16(POLLIN), revents: 0)
+                // A signal that interrupts the wait is no sign of a fault.
+                return poll(&wanted, 1, Int32(clamping: Int(patience / .milliseconds(1)))) != 0
+            }
+        }
+    }
+
     private func exchange() throws(Failure) -> Answer {
+        let (curl, status) = try perform()
+        return Answer(status: status, body: curl.body)
+    }
+
+    private func perform() throws(Failure) -> (curl: CurlHandle, status: Int) {
         guard let curl = CurlHandle(url: place.url, limit: limit, bodyMax: Self.bodyMax) else {
             throw Failure(description: "libcurl cannot be used")
         }
@@ -69,7 +91,7 @@ package struct HTTPExchange: Sendable {
         if let refusal = curl.refusal { throw Failure(description: refusal) }
         let result = place.scheme == "tcp" ? curl.connect() : curl.perform()
         guard result.code == CURLE_OK else { throw failure(result) }
-        return Answer(status: result.status, body: curl.body)
+        return (curl, result.status)
     }
 
     private func failure(_ result: CurlHandle.Outcome) -> Failure {

@@ -7,7 +7,7 @@ package struct Probe: Hashable, Sendable {
     /// `tcp://HOST:PORT`, or `http://…`, `https://…`.
     package var url: String
 
-    private let place: HTTPPlace
+    package let place: HTTPPlace
 
     /// - Throws: what is wrong with the URL, as a part of a sentence.
     package init(node: NodeID, url: String) throws(LocalProblem) {
