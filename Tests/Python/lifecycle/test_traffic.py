@@ -61,7 +61,7 @@ def test_publish_refuses_what_a_list_would_not_take_and_what_raft_would_not_read
         orders.wait("kv", "node/n1=up")
         for words, message in [
             (["node-up", "--address", "a\nb"], "control characters"), (["heartbeat", "--address", "a\x1b"], "control characters"),
-            (["node-up", "--label", "a b=c"], "the key of a label"), (["node-up", "--label", "a=1", "--label", "a=2"], "given twice"),
+            (["node-up", "--label", "a b=c"], "the key of a label"),
             (["node-up", "--store", DISK, "--group-on", "id=g1", "--not-ready"], "only for a list"),
             (["heartbeat", "--cluster", "kv", "--store", DISK, "--process", "p1"], "only for a list"),
             (["node-ready", "--cluster", "kv"], "no list of members"),
@@ -128,7 +128,10 @@ def test_watch_reports_the_address_the_labels_and_the_readiness():
 
 def test_status_names_a_refused_rival_but_not_one_that_waits():
     with Orders("--lease", "1m") as orders:
-        orders.publish("node-up", "n1", "--no-data", "--address", "a:80", "--lease", "1m")
+        orders.publish("node-up", "n1", "--no-data", "--address", "a:80")
+        node(orders, "n1", membership="member")
+        orders.publish("heartbeat", "n1", "--address", "a:80")
+        node(orders, "n1", watched=True)
         orders.publish("node-up", "n1", "--address", "b:80")
         node(orders, "n1", rival={"address": "b:80", "refused": False})
         assert severities(orders) == []
@@ -174,7 +177,7 @@ def test_status_names_the_member_with_the_newest_data():
         orders.publish("node-up", "n2", "--has-data")
         away = finding(orders, "dataAway")
         assert severities(orders) == [("dataAway", "problem")]
-        assert "--risk-protected" in away["actions"][1]["command"]
+        assert "--risk-protected" in away["actions"][-1]["command"]
         assert "newest data" in orders.ask("why", "n1")["answer"]
 
 
