@@ -70,6 +70,13 @@ package struct ListMachine: StateMachine {
     package mutating func beginEvaluation(
         of list: MemberList, isFull: Bool, _ sight: SightChange?, deadline: Timestamp?
     ) {
+        // The decision to watch a node may have been lost, and its heartbeat may have been its last.
+        if isFull, list.policy.liveness == .auto {
+            for node in list.nodes.all
+            where node.heartbeatKind == nil && heartbeats.hasHeard(node.name) {
+                nodesToCheck.insert(node.name)
+            }
+        }
         let first =
             takeChecksOfNodes() + (publishedVersion.take().map { [.announcements($0)] } ?? [])
             + (sight.map { [.blindness($0.blindness)] } ?? [])

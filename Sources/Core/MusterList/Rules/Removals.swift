@@ -18,8 +18,9 @@ enum Removals {
             }
         } else if removal.blocked != nil || removal.since < draft.list.outageEnd ?? .zero {
             restartDelay(because: .released, &draft)
-        } else if let gap = draft.whole.evidence.gap, removal.since < min(gap.to, draft.now) {
-            restartDelay(because: .gap, &draft)
+        } else if let gap = draft.whole.evidence.gap, removal.since < gap.to {
+            // Just after a gap, the manager's clock can still be behind its end.
+            if draft.whole.hasReached(gap.to) { restartDelay(because: .gap, &draft) }
         } else if draft.whole.hasProvedSilence(until: removal.due, lease: draft.policy.lease),
             draft.mayAct(.removal)
         {

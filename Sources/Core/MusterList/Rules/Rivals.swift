@@ -59,7 +59,7 @@ enum Rivals {
         let (holderStart, holderSign) = (holder.announced, holder.lastSign(evidence.heartbeat))
         let bothRun =
             holderSign >= rival.place.time + interval
-            && (holderStart <= rival.place.time || heard >= holderStart + interval)
+            && (holderStart < rival.place.time || heard >= holderStart + interval)
         if bothRun { draft.record(.rivalRefused) }
     }
 

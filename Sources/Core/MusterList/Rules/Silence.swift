@@ -20,13 +20,15 @@ enum Silence {
         guard node.isWatched(under: draft.policy) || node.liveness == .suspect else { return }
         let heard = node.lastHeard(draft.whole.evidence.heartbeat)
         let since = silentSince(draft) + .milliseconds(1)
+        // A new manager may not know of the gap that has put off the suspicion.
+        let downAt = max(
+            since + lease * DefaultTimes.downLeases,
+            node.livenessSince + lease * (DefaultTimes.downLeases - 1))
         let eventCount = draft.whole.outcome.events.count
         switch node.liveness {
         case .up where draft.whole.hasProvedSilence(until: since + lease, lease: lease):
             suspect(lastHeard: heard, by: nil, &draft)
-        case .suspect
-        where draft.whole.hasProvedSilence(
-            until: since + lease * DefaultTimes.downLeases, lease: lease):
+        case .suspect where draft.whole.hasProvedSilence(until: downAt, lease: lease):
             draft.record(.fellSilent(lastHeard: heard))
             scheduleRemoval(&draft)
         case .suspect where isHeardAgain(at: heard, draft),
@@ -67,7 +69,7 @@ enum Silence {
     private static func noteKindOfHeartbeats(_ draft: inout NodeDraft) {
         let (node, evidence) = (draft.node, draft.whole.evidence)
         guard draft.policy.liveness != .events, let heard = evidence.heartbeat,
-            node.departure == nil || heard >= node.started,
+            node.departure == nil || heard >= node.announced,
             node.heartbeatKind == nil || node.heartbeatKind == .anonymous && evidence.isMarked
         else { return }
         draft.record(.watched(evidence.isMarked ? .marked : .anonymous))
@@ -96,8 +98,13 @@ enum Silence {
 
     /// The last heartbeat of a process can reach the log after its `nodeDown`, which is in another topic.
     private static func isTrailingHeartbeat(at heard: Timestamp, _ draft: NodeDraft) -> Bool {
-        draft.node.liveness == .down
-            && heard - draft.node.livenessSince < draft.node.heartbeatInterval(under: draft.policy)
+        let node = draft.node
+        // A `nodeDown` about a node that is down already changes nothing else.
+        let reports = node.statements.all.filter {
+            $0.statement.kind == .nodeDown && $0.statement.mark.counts(for: node.profile.mark)
+        }
+        let since = reports.map(\.place.time).reduce(node.livenessSince, max)
+        return node.liveness == .down && heard - since < node.heartbeatInterval(under: draft.policy)
     }
 
     private static func scheduleRemoval(_ draft: inout NodeDraft) {

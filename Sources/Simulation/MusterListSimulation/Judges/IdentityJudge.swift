@@ -123,13 +123,13 @@ struct IdentityJudge {
         return isDrained ? "is drained, and counts as ready" : "counts as drained"
     }
 
-    /// A newcomer that runs at the address or on the disk of a dead process. A restart of another node can
+    /// A newcomer that is known to run at the address or on the disk of a dead process. A restart of another node can
     /// wait as a rival, and displaces nobody meanwhile.
     private func usurper(of process: ProcessHistory, at now: Timestamp) -> ProcessHistory? {
         guard let ended = process.ended else { return nil }
         let dialect = history.plan.dialect
         return history.processes.first { other in
-            other.name != process.name && other.started >= ended && other.runs(at: now)
+            other.name != process.name && other.started >= ended && other.isUndisturbed(until: now)
                 && other.isAnnounced(before: now)
                 && (dialect.statesAddress && other.address == process.address
                     || history.plan.hasData && dialect.namesDisk && other.disk == process.disk)

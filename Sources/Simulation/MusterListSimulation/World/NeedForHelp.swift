@@ -10,7 +10,9 @@ struct NeedForHelp {
     private var version: UInt64 = 0
     /// The processes that were sound sources at the last rest.
     private var sources: Set<Int> = []
-    /// The last rest at which no source of the rest before was left.
+    /// The first rest at which each process was a source, since it last was none.
+    private var sourceSince: [Int: Timestamp] = [:]
+    /// The last rest at which no source of the rest before was left, or none that a dead member has run with.
     private var lastBreak = Timestamp.zero
 
     /// Call it after each rest.
@@ -36,7 +38,15 @@ struct NeedForHelp {
         // A member that has returned or gone may have been the one that was replaced.
         replacedCount =
             missing.isSubset(of: nowMissing) ? min(replacedCount + additionCount, missing.count) : 0
-        if sources.isDisjoint(with: nowSources) { lastBreak = history.end }
+        for source in nowSources.subtracting(sources) { sourceSince[source] = history.end }
+        let hasDiedAlone = nowMissing.subtracting(missing).contains { number in
+            let dead = history.processes[number]
+            guard let heard = dead.heartbeats.last, history.plan.isWatched(dead.name),
+                dead.last(of: .down, before: history.end) == nil
+            else { return false }
+            return !nowSources.contains { sourceSince[$0] ?? history.end <= heard }
+        }
+        if hasDiedAlone || sources.isDisjoint(with: nowSources) { lastBreak = history.end }
         (missing, sources) = (nowMissing, nowSources)
         version = max(version, members.last?.memberSince ?? 0)
     }

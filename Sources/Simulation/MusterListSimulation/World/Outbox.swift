@@ -42,7 +42,11 @@ struct Outbox {
         if stage.isLogAway || waiting.isEmpty { return }
         while let entry = waiting.first {
             let node = history.processes[entry.process].name
-            guard let isOnOtherPartition = partition(forEventAbout: node) else { return }
+            // Until a cluster is a list, nothing remembers an event that has overtaken its `nodeUp`.
+            let isList = !history.published.nodeRecords.isEmpty
+            guard let isOnOtherPartition = isList ? partition(forEventAbout: node) : false else {
+                return
+            }
             // Only the time orders events on different partitions.
             if let last = sent.last, last.isOnOtherPartition != isOnOtherPartition,
                 last.at == stage.now
