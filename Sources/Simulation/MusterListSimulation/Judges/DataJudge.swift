@@ -50,7 +50,8 @@ struct DataJudge {
 
     /// A person has to order the copy after the data was last used, or to adopt other data.
     private func judgeOverwrite(of disk: Int, by copy: PublishedCommand) throws(ListBreach) {
-        let lastUse = history.disks[disk].lastUse(upTo: history.window(of: copy).lowerBound)
+        let lastUse = history.disks[disk].lastUse(
+            by: copy.node, upTo: history.window(of: copy).lowerBound)
         let isOrdered = history.requests.contains { request in
             let isOrder =
                 request.node == copy.node

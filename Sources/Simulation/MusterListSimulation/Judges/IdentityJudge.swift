@@ -60,7 +60,9 @@ struct IdentityJudge {
         guard history.plan.revealsTwins(process.name), process.isUndisturbed(until: now),
             let heard = process.heartbeats.first, let announced = other.announced
         else { return false }
-        return heard < history.rest(before: announced).at
+        // After a takeover, a manager puts off its checks, and so notes a first heartbeat late.
+        let rest = history.rest(before: announced).at
+        return heard + (history.isCalm(before: rest) ? .zero : ClusterPlan.defaultLease) < rest
     }
 
     private func faultInChoice(

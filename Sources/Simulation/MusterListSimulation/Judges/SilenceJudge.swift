@@ -106,7 +106,8 @@ struct SilenceJudge {
         let upCount = members.count - dead.count
         let earlier = history.rest(before: since + .milliseconds(1)).nodes.values
         let returnCount = earlier.count { record in
-            record.isMember && !record.isUp && !dead.contains { $0.name == record.node }
+            record.isMember && !record.isUp
+                && !dead.contains { $0.name == record.node && $0.started < since }
         }
         return upCount == 0 || missing.count - additionCount - returnCount > upCount
     }

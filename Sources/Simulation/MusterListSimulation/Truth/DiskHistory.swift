@@ -43,10 +43,10 @@ package struct DiskHistory: Sendable {
             .map(\.content)
     }
 
-    /// The last moment up to that time at which a member has used it; its beginning if none has.
-    func lastUse(upTo moment: Timestamp) -> Timestamp {
+    /// The last moment up to that time at which this member has used it; its beginning if it never has.
+    func lastUse(by name: String, upTo moment: Timestamp) -> Timestamp {
         let place = place(at: moment)
-        guard let used = states[...place].lastIndex(where: { $0.content.owner != nil }) else {
+        guard let used = states[...place].lastIndex(where: { $0.content.owner == name }) else {
             return states[0].since
         }
         return used == place ? moment : states[used + 1].since

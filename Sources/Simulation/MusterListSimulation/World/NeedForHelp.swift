@@ -7,21 +7,24 @@ struct NeedForHelp {
     private var missing: Set<Int> = []
     /// So many of them are surely replaced.
     private var replacedCount = 0
+    /// The processes of the members that were not up at the last rest, whether they ran or not.
+    private var absent: Set<Int> = []
     private var version: UInt64 = 0
     /// The processes that were sound sources at the last rest.
     private var sources: Set<Int> = []
     /// The first rest at which each process was a source, since it last was none.
     private var sourceSince: [Int: Timestamp] = [:]
-    /// The last rest at which no source of the rest before was left, or none that a dead member has run with.
+    /// The last rest at which no source of the rest before was left, or none that a silent member has run with.
     private var lastBreak = Timestamp.zero
 
     /// Call it after each rest.
     mutating func follow(_ history: ClusterHistory) {
         let previous = history.rest(before: history.end).at
-        var (nowMissing, nowSources) = (Set<Int>(), Set<Int>())
+        var (nowAbsent, nowMissing, nowSources) = (Set<Int>(), Set<Int>(), Set<Int>())
         let members = history.members
         for member in members {
             guard let holder = history.holder(of: member.node) else { continue }
+            if !member.isUp { nowAbsent.insert(holder.number) }
             if !member.isUp && Self.mayBeMissing(holder, history) {
                 nowMissing.insert(holder.number)
             }
@@ -39,15 +42,15 @@ struct NeedForHelp {
         replacedCount =
             missing.isSubset(of: nowMissing) ? min(replacedCount + additionCount, missing.count) : 0
         for source in nowSources.subtracting(sources) { sourceSince[source] = history.end }
-        let hasDiedAlone = nowMissing.subtracting(missing).contains { number in
-            let dead = history.processes[number]
-            guard let heard = dead.heartbeats.last, history.plan.isWatched(dead.name),
-                dead.last(of: .down, before: history.end) == nil
+        let isSilentAlone = nowAbsent.subtracting(absent).contains { number in
+            let silent = history.processes[number]
+            guard let heard = silent.heartbeats.last, history.plan.isWatched(silent.name),
+                silent.last(of: .down, before: history.end) == nil
             else { return false }
             return !nowSources.contains { sourceSince[$0] ?? history.end <= heard }
         }
-        if hasDiedAlone || sources.isDisjoint(with: nowSources) { lastBreak = history.end }
-        (missing, sources) = (nowMissing, nowSources)
+        if isSilentAlone || sources.isDisjoint(with: nowSources) { lastBreak = history.end }
+        (absent, missing, sources) = (nowAbsent, nowMissing, nowSources)
         version = max(version, members.last?.memberSince ?? 0)
     }
 
