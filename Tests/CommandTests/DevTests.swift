@@ -40,7 +40,7 @@ struct DevTests {
                 #expect(again.status == 64 && again.err.contains("already contains a log"))
             }
             let used = try await muster("dev", "--log", log)
-            #expect(used.status == 64 && used.err.contains("already in use"), "\(used.err)")
+            #expect(used.status == 64 && used.err.contains("is not new"), "\(used.err)")
         }
     }
 

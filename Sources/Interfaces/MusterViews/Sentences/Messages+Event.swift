@@ -218,7 +218,7 @@ extension Messages {
         case .scheduled(let node, _, let due):
             policy?.removesSilentNodes ?? false
                 ? "\(node.text) will be removed at \(moment(due)) unless it returns"
-                : "\(node.text) is silent, and its removal delay ends at \(moment(due))"
+                : "the removal delay of \(node.text) ends at \(moment(due))"
         case .rescheduled(let node, let due, let why):
             "the removal delay of \(node.text) now ends at \(moment(due)): \(words(why))"
         case .cancelled(let node, let why):

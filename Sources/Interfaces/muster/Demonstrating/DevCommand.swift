@@ -89,7 +89,7 @@ enum DevCommand {
         let isNew = try await call.withLog(for: .write) { try await $0.describeTopics().isEmpty }
         guard isNew else {
             throw CommandError.usage(
-                "the log \(url) is already in use",
+                "the log \(url) is not new: it has Muster's topics",
                 advice:
                     "the demonstration needs a new log: omit --log, or name a new file or prefix")
         }
@@ -186,7 +186,10 @@ enum DevCommand {
         guard call.output.form == .table, !call.flag(verbose.name) else {
             return try stage.show(result)
         }
-        for line in [""] + result.next { try call.output.print("\(line)") }
+        let hint = "The nodes stop now, so they will count as down. With --stay, they run on."
+        for line in (call.flag("stay") ? [""] : ["", hint]) + result.next {
+            try call.output.print("\(line)")
+        }
     }
 }
 
@@ -199,7 +202,8 @@ private struct DevResult: ResultObject {
 
     private var commands: [String] {
         if snapshot.state.hasMemberList {
-            return ["why \(MainJobStory.victim)", "members --since 1h", "replay"]
+            let why = "why \(MainJobStory.victim) --cluster \(snapshot.state.id)"
+            return [why, "members --since 1h", "replay"]
         }
         return snapshot.state.isPlaced
             ? ["placement", "why g1", "log --node n2"] : ["why n4", "log --node n4", "replay"]
