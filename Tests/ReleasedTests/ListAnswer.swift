@@ -53,9 +53,21 @@ struct ListAnswer {
     /// Reads a recorded answer.
     init(line: Data) throws {
         let object = try #require(JSONSerialization.jsonObject(with: line) as? [String: Any])
-        try self.init(
-            #require(object["ask"] as? [String]), code: #require(object["code"] as? Int),
-            result: #require(object["result"]))
+        let words = try #require(object["ask"] as? [String])
+        var result = try #require(object["result"])
+        if words == ["status", "--cluster", "last-copy"] { result = try Self.asOutage(result) }
+        try self.init(words, code: #require(object["code"] as? Int), result: result)
+    }
+
+    /// The frozen list `last-copy` has no ready member. That is an outage now, as the changelog says.
+    private static func asOutage(_ recorded: Any) throws -> Any {
+        var status = try #require(recorded as? [String: Any])
+        var clusters = try #require(status["clusters"] as? [[String: Any]])
+        let findings = try #require(status["findings"] as? [[String: Any]])
+        clusters[0]["health"] = "lost"
+        status["clusters"] = clusters
+        status["findings"] = [["code": "noReadyMember", "nodes": ["n1"]]] + findings
+        return status
     }
 
     private init(_ words: [String], code: Int, result: Any) throws {

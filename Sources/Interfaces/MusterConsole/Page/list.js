@@ -91,7 +91,7 @@ function chart(cluster, periods) {
       h('div', null,
         h('svg', {viewBox: `0 0 1000 ${height}`, height, preserveAspectRatio: 'none', role: 'img', 'aria-label': 'Periods of readiness'}, shown.map(bars)),
         h('div.axis', null, [0, 1, 2, 3].map(part => h('span', {style: {left: `${25 * part}%`}}, at(new Date(start + part * (end - start) / 4).toISOString()))))),
-      lanes.length > shown.length && h('p.quiet', null, `${count(lanes.length - shown.length, 'more node')}: “muster readiness” lists all.`)),
+      lanes.length > shown.length && h('p.quiet', null, `${count(lanes.length - shown.length, 'more node')}: “muster readiness --cluster ${cluster}” lists all.`)),
     key(readinessKey),
   ];
 }

@@ -23,7 +23,7 @@ enum DevCommand {
             Runs a demonstration of about 10 seconds, with real processes on this machine. Three web \
             servers start under `muster run`, and a client sends requests along `muster follow`. A \
             fourth server copies the data and joins. The first is killed, and removed after its \
-            delay. `muster why` and `muster verify` follow. The command prints the main events that \
+            delay. The commands `why` and `verify` follow. The command prints the main events that \
             the nodes publish, and the decisions and commands of the manager. It fails if a step \
             does not happen, if a request is lost, or if a replay differs from the manager's state.
 

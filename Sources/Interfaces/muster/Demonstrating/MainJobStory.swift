@@ -87,7 +87,7 @@ struct MainJobStory: Story {
     }
 
     private func explain() async throws {
-        say("an operator asks `muster why \(Self.victim)`")
+        say("an operator asks `muster why \(Self.victim) --cluster \(DevStory.cluster)`")
         try await quote("why", "why \(Self.victim)", showing: ["\(Self.victim) was removed"])
         say("an auditor runs `muster verify`, which computes each decision again")
         try await quote("verify", "verify", showing: ["verdict", "repeated decisions"])

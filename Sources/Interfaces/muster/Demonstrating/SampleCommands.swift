@@ -30,7 +30,7 @@ enum SampleCommands {
     }
 
     private static let copy = Command(
-        "copy", "copy the data of that server, for `muster run --copy`",
+        "copy", "copy the data of that server, for the option --copy of `run`",
         discussion: """
             Fetches the catalog from $MUSTER_SOURCE_HOST and $MUSTER_SOURCE_PORT into $MUSTER_COPY_TO.
             """,
