@@ -15,7 +15,7 @@ import uuid
 from confluent_kafka import Consumer, Producer, TopicPartition  # type: ignore[import-untyped]
 
 brokers, prefix, cluster, node, folder, host = [*sys.argv[1:], "127.0.0.1"][:6]
-data = pathlib.Path(folder, "data")
+data, process = pathlib.Path(folder, "data"), uuid.uuid4().hex
 server = http.server.ThreadingHTTPServer((host, 0), functools.partial(http.server.SimpleHTTPRequestHandler, directory=folder))
 threading.Thread(target=server.serve_forever, daemon=True).start()
 producer = Producer({"bootstrap.servers": brokers, "enable.idempotence": True, "partitioner": "murmur2_random"})
@@ -24,7 +24,7 @@ consumer = Consumer({"bootstrap.servers": brokers, "group.id": node, "enable.aut
 
 def publish(kind: str, **more: object) -> None:
     headers = {"ce_specversion": "1.0", "ce_id": uuid.uuid4().hex, "ce_source": f"/{cluster}", "ce_type": f"muster.{kind}.v1"}
-    producer.produce(f"{prefix}.events", json.dumps({"cluster": cluster, "node": node, **more}), cluster, headers=headers,
+    producer.produce(f"{prefix}.events", json.dumps({"cluster": cluster, "node": node, "process": process, **more}), cluster, headers=headers,
                      on_delivery=lambda error, _: error and sys.exit(str(error)))
     producer.flush()
 
@@ -48,7 +48,7 @@ for topic, end in (f"{prefix}.members", 0), (f"{prefix}.commands", 1):
         consumer.incremental_assign([TopicPartition(topic, number, offsets[end])])
 address = f"{host}:{server.server_port}"
 publish("nodeUp", address=address, blank=not data.exists())
-atexit.register(publish, "nodeDown", address=address)
+atexit.register(publish, "nodeDown")
 signal.signal(signal.SIGTERM, lambda *_: sys.exit())
 
 views: dict[str, dict[str, str]] = {}
@@ -59,12 +59,12 @@ while not is_leaving or "memberSince" in views.get(node, {}):
         record = consumer.poll(1)
         if record is None or record.error() or (value := json.loads(record.value() or "{}")).get("cluster") != cluster:
             continue
-        if value.get("action") == "syncGroup" and value["node"] == node and value["command"] not in commands:
+        if value.get("action") == "syncGroup" and value.get("process") == process and value["command"] not in commands:
             commands.add(value["command"])
             copy(value["command"], value["address"], value["overwrite"])
         elif "seq" in value and int(value["seq"]) >= int(views.get(value["node"], value)["seq"]):
             views[value["node"]] = value
-            if value["node"] == node and value["synced"] and value.get("address") == address:
+            if value.get("process") == process and value["synced"]:
                 data.touch()  # A founder begins with an empty file.
             members = sorted((int(view["memberSince"]), name) for name, view in views.items() if "memberSince" in view)
             print(f"version {value['version']}:", *(name for _, name in members), flush=True)
