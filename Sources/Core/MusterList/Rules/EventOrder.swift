@@ -68,6 +68,9 @@ struct EventOrder {
         if hasEnded(known, isPresent: isPresent), !(mayCountAnew && event.store == nil) {
             return .endedProcess
         }
+        if let rival = known.rival, !stated.counts(for: present), place.isOlder(than: rival.place) {
+            return .outdated
+        }
         if known.rival?.nodeUp == event { return .nothingNew }
         let reportsLoss = event.blank == true && known.isSynced
         let saysTheSame = known.profile.after(event) == known.profile

@@ -157,6 +157,7 @@ package final class ListWorld {
             if stage.now - lastWrong > .seconds(5) { return }
             guard nextHelp <= stage.now else { continue }
             nextHelp = stage.now + Self.helpInterval
+            for service in services { try person(service).releaseSuccessors() }
             for service in wrong {
                 try person(service).switchAutomationOn()
                 try person(service).help()

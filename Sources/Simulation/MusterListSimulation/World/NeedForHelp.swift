@@ -9,6 +9,8 @@ struct NeedForHelp {
     private var replacedCount = 0
     /// The processes of the members that were not up at the last rest, whether they ran or not.
     private var absent: Set<Int> = []
+    /// Rule 10.17: those of them that fell silent with no other source. They may have run on unheard.
+    private var silentAlone: Set<Int> = []
     private var version: UInt64 = 0
     /// The processes that were sound sources at the last rest.
     private var sources: Set<Int> = []
@@ -42,14 +44,15 @@ struct NeedForHelp {
         replacedCount =
             missing.isSubset(of: nowMissing) ? min(replacedCount + additionCount, missing.count) : 0
         for source in nowSources.subtracting(sources) { sourceSince[source] = history.end }
-        let isSilentAlone = nowAbsent.subtracting(absent).contains { number in
+        let newlyAlone = nowAbsent.subtracting(absent).filter { number in
             let silent = history.processes[number]
             guard let heard = silent.heartbeats.last, history.plan.isWatched(silent.name),
                 silent.last(of: .down, before: history.end) == nil
             else { return false }
             return !nowSources.contains { sourceSince[$0] ?? history.end <= heard }
         }
-        if isSilentAlone || sources.isDisjoint(with: nowSources) { lastBreak = history.end }
+        silentAlone = silentAlone.intersection(nowAbsent).union(newlyAlone)
+        if !newlyAlone.isEmpty || sources.isDisjoint(with: nowSources) { lastBreak = history.end }
         (absent, missing, sources) = (nowAbsent, nowMissing, nowSources)
         version = max(version, members.last?.memberSince ?? 0)
     }
@@ -73,7 +76,8 @@ struct NeedForHelp {
         return dead.first { member, holder in
             let lastSign = (holder.ended ?? history.end) - history.plan.lease
             return member.isSynced
-                && (lastSign <= lastBreak || history.plan.dialect.hidesDisks && !isVouchedFor)
+                && (lastSign <= lastBreak || silentAlone.contains(holder.number)
+                    || history.plan.dialect.hidesDisks && !isVouchedFor)
         }?.0.node
     }
 

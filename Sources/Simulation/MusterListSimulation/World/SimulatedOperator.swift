@@ -57,6 +57,14 @@ struct SimulatedOperator {
 
     // MARK: Help after the faults
 
+    /// Rule 10.20: a replacement waits while its successor is drained.
+    func releaseSuccessors() throws {
+        for name in Set(history.requests.compactMap(\.newcomer)).sorted()
+        where history.nodes[name]?.notReady == "drained" {
+            try send("release", node: name)
+        }
+    }
+
     func help() throws {
         if endTwins() { return }
         if let name = service.needs.protectedMember(history) { return service.start(name) }
