@@ -26,13 +26,29 @@ extension MessageType {
             "$schema": "https://json-schema.org/draft/2020-12/schema", "title": .text(name),
         ]
         guard let list = builderForLists(shapes) else {
-            return .object(head.members + builder.node.described(builder.about + remark).members)
+            let members = builder.node.described(builder.about + remark).members
+            return .object(head.members + members.map(inOrderOfShortForm))
         }
         let forms: SchemaNode = ["type": "object", "anyOf": .list([builder.node, list.node])]
         let about =
             builder.about + remark
             + " The first form is that of a Raft cluster, the second that of a list of members."
         return .object(head.members + forms.described(about).members)
+    }
+
+    /// The short form of an event names its process right after its start, and its properties follow that order.
+    private func inOrderOfShortForm(_ member: SchemaNode.Member) -> SchemaNode.Member {
+        var (result, fields) = (member, member.value.members)
+        guard topics[0] == .events, member.name == "properties",
+            let start = fields.firstIndex(where: { $0.name == "start" })
+        else { return member }
+        // The address of a `nodeUp` is a field of both forms.
+        let names = "\(shortName)" == "nodeUp" ? ["process"] : ["process", "address"]
+        let mark = fields.filter { names.contains($0.name) }
+        fields.removeAll { names.contains($0.name) }
+        fields.insert(contentsOf: mark, at: start + 1)
+        result.value = .object(fields)
+        return result
     }
 
     /// What applies to all messages of a topic.
