@@ -31,8 +31,14 @@ import Testing
         clock.note(noon, isLive: true, from: .managers, now: .zero)
         clock.note(noon + hour, isLive: true, from: .others, now: .seconds(1))
         #expect(clock.time(.seconds(1)) == noon + .seconds(1))
-        #expect(clock.moment(of: noon + hour, now: .seconds(1)) == noon + .seconds(1))
-        #expect(clock.moment(of: noon + .seconds(9), now: .seconds(1)) == noon + .seconds(9))
+        #expect(clock.moment(of: noon + hour, after: .zero, now: .seconds(1)) == noon + .seconds(1))
+        #expect(
+            clock.moment(of: noon + .seconds(9), after: .zero, now: .seconds(1)) == noon
+                + .seconds(9))
+        // The last decision vouches for a time that is far ahead only of this manager's clock.
+        #expect(
+            clock.moment(of: noon + hour, after: noon + hour - .seconds(7), now: .seconds(1))
+                == noon + hour)
         clock.note(noon + .seconds(2), isLive: true, from: .heartbeats, now: .seconds(2))
         clock.note(noon + hour, isLive: true, from: .managers, now: .seconds(3))
         #expect(clock.time(.seconds(3)) == noon + .seconds(3))

@@ -66,10 +66,12 @@ package struct LogClock: Sendable {
     }
 
     /// The time of an input: the append time of its record, unless that is far ahead of the time of
-    /// the log.
-    package func moment(of appended: Timestamp, now: Duration) -> Timestamp {
+    /// the log, and of the last decision.
+    package func moment(of appended: Timestamp, after decided: Timestamp, now: Duration)
+        -> Timestamp
+    {
         guard let basis, basis.source != .others, let estimate = time(now),
-            appended - max(estimate, earlierEstimate(now) ?? estimate) > Self.leapMin
+            appended - max(estimate, earlierEstimate(now) ?? estimate, decided) > Self.leapMin
         else { return appended }
         return estimate
     }

@@ -71,7 +71,8 @@ struct EventOrder {
         if let rival = known.rival, !stated.counts(for: present), place.isOlder(than: rival.place) {
             return .outdated
         }
-        if known.rival?.nodeUp == event { return .nothingNew }
+        // Without a name of its process, the same words may come from the rival's successor.
+        if known.rival?.nodeUp == event, stated.namesSameProcess(as: stated) { return .nothingNew }
         let reportsLoss = event.blank == true && known.isSynced
         let saysTheSame = known.profile.after(event) == known.profile
         return isPresent && known.liveness == .up && saysTheSame && !reportsLoss ? .nothingNew : nil

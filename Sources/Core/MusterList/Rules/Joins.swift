@@ -21,7 +21,7 @@ enum Joins {
         }
         guard isRequested || mayAutomationAct(&draft) else { return }
         draft.withdrawProposals()
-        if founds { return found(&draft) }
+        if founds { return draft.admit(.founded) }
         guard draft.policy.hasData else { return draft.admit(.copied) }
 
         if let failure = node.failure, !draft.whole.hasReached(failure.retryAt) { return }
@@ -48,16 +48,6 @@ enum Joins {
             count: count, source: source, reason: reason, retryAt: draft.now + pause)
         draft.record(.copyFailed(failure))
         if isStalled { draft.failRequests(.copyFailed(draft.name, failure)) }
-    }
-
-    /// Rule 10.1. The very first member also says whether the list has data, unless an operator has.
-    private static func found(_ draft: inout NodeDraft) {
-        if draft.list.origin == nil, draft.policy.sync == nil, !draft.node.profile.keepsData {
-            var policy = draft.policy
-            policy.sync = .nothing
-            draft.whole.record(.list(.configured(policy)))
-        }
-        draft.admit(.founded)
     }
 
     private static func refusalOfAutomation(_ draft: NodeDraft, founds: Bool) -> ListRefusal? {

@@ -38,6 +38,7 @@ struct NodeDraft {
     mutating func admit(_ how: DataGain) {
         let before = node
         withdrawProposals()
+        noteFounderWithoutData()
         if policy.hasData || before.isMember { record(.dataGained(how)) }
         if !before.isMember {
             let (store, address) = (node.profile.store, node.profile.address)
@@ -51,6 +52,14 @@ struct NodeDraft {
         for request in before.requests where !whole.isReplacement(request) {
             whole.record(.request(request, .completed))
         }
+    }
+
+    /// Rule 10.1: the very first member says whether the list has data, unless an operator has.
+    private mutating func noteFounderWithoutData() {
+        guard list.origin == nil, policy.sync == nil, !node.profile.keepsData else { return }
+        var new = policy
+        new.sync = .nothing
+        whole.record(.list(.configured(new)))
     }
 
     mutating func remove(because why: RemovalReason) {

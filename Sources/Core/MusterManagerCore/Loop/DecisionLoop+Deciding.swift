@@ -60,7 +60,7 @@ extension DecisionLoop {
         let covered = reader.clusters.span[index].fold.next[item.position.partition]
         if let covered, item.position.offset < covered { return }
         counts.considered += 1
-        let moment = clock.moment(of: item.appended, now: now)
+        let moment = clock.moment(of: item.appended, after: ahead(index).at, now: now)
         // Only the owner of a cluster keeps its evidence. Another manager may read an input that is in a
         // wrong partition.
         if owned[reader.clusters.span[index].partition] != nil {
