@@ -30,9 +30,12 @@ package struct LogWatch: Sendable {
                 last.at = .now
                 continue
             }
-            // The credential of a node does not show the managers.
-            guard let end = try? await log.range(of: TopicPartition(.snapshots, 0)).upperBound
-            else {
+            let end: Offset
+            do throws(LogError) {
+                end = try await log.range(of: TopicPartition(.snapshots, 0)).upperBound
+            } catch {
+                if error.isTransient { continue }
+                ofManagers.update(["it is unknown whether a manager runs: \("\(error)")"])
                 continue
             }
             if end != last.end { last = (end, .now) }

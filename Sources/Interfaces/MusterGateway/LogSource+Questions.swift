@@ -84,6 +84,8 @@ extension LogSource {
         let places = question.positions.map(\.partition)
         let isOfAll = operation == .topics || operation == .report
         for topic in isOfAll ? Topic.allCases : places.map(\.topic) where !rights.mayRead(topic) {
+            // The end of this topic shows every client whether a manager runs.
+            if operation == .range, topic == .snapshots { continue }
             throw .problem(403, "the \(rights.owner) may not read the topic \(topic.name)")
         }
         guard isOfAll || operation == .facts || !places.isEmpty && Set(places).count == places.count

@@ -11,6 +11,7 @@ from fixtures.built import ROOT
 from fixtures.patience import PATIENCE, free_ports, wait_for
 from guides.reader import Reader, Terminal
 from guides.transcript import Page
+from lifecycle.orders import serve
 
 from following.web import Web
 
@@ -168,6 +169,26 @@ def test_serve_offers_the_same_list_to_prometheus():
         assert [group["targets"] for group in json.loads(get("cluster=web&where=tier=gold")[1])] == [["a:80"]]
         assert get("cluster=web&where=tier=iron&allow-empty=true") == (200, "[]\n")
         assert [get(query)[0] for query in ("cluster=web&where=tier=iron", "cluster=shop", "")] == [503, 404, 400]
+
+
+@pytest.mark.step("follow-credential", "lifecycle")
+def test_with_the_credential_of_a_node_it_says_once_that_the_managers_are_away():
+    with Web() as web:
+        port, = free_ports(1)
+        serve(web, "--serve-log", f"127.0.0.1:{port}")
+        wait_for("the server has its key", (web.folder / "muster.db.access/server").exists)
+        credential = web.folder / "w1.credential"
+        credential.touch(0o600)
+        credential.write_text(web.run("token", "create", "--cluster", "web", "--node", "w1").stdout)
+        web.up("w1", "w2")
+        web.follow("--to", web.file, "--log", f"https://127.0.0.1:{port}", "--credential", credential)
+        web.wait_lines("w1:80", "w2:80")
+        web.current.kill()
+        wait_for("it misses the managers", lambda: "no manager runs" in web.text())
+        web.start("manager", [web.program, "manager"])
+        web.wait_said("a manager runs again")
+        assert web.text().count("no manager runs") == 1
+        web.wait_lines("w1:80", "w2:80")
 
 
 def test_the_guide_works(muster, tmp_path):
