@@ -8,17 +8,22 @@ enum Displacements {
     /// Displaces all others that have the address or the disk of the node, or the node itself if one of
     /// them has started since it was last heard.
     static func claim(lastHeard: Timestamp, _ draft: inout NodeDraft) {
-        let (name, now, holders) = (draft.name, draft.now, holders(beside: draft))
+        let (name, now) = (draft.name, draft.now)
+        let holders = holders(ofPlaceOf: draft.node.profile.mark, beside: draft)
         if let (later, object) = holders.first(where: {
             $0.0.announced >= lastHeard && lastHeard < now
         }) {
             return displace(by: later.name, from: object, lastRan: lastHeard, &draft)
         }
-        for (other, object) in holders {
-            draft.whole.decide(about: other) {
-                displace(by: name, from: object, lastRan: $0.now, &$0)
-            }
+        displace(holders, by: name, &draft)
+    }
+
+    /// A rival has to wait for its name, but it already answers at its address, and uses its disk.
+    static func claim(for rival: Rival, _ draft: inout NodeDraft) {
+        let earlier = holders(ofPlaceOf: rival.mark, beside: draft).filter { holder, _ in
+            holder.announced <= rival.place.time
         }
+        displace(earlier, by: draft.name, &draft)
     }
 
     /// Lets a displaced node count again that is heard.
@@ -28,12 +33,22 @@ enum Displacements {
             node.isWatched(under: draft.policy), let heard = draft.whole.evidence.heartbeat,
             heard - displacement.since >= node.heartbeatInterval(under: draft.policy)
         else { return }
-        let hasSenior = holders(beside: draft).contains { other, _ in
+        let hasSenior = holders(ofPlaceOf: node.profile.mark, beside: draft).contains { other, _ in
             other.liveness == .up && (other.started, other.name) < (node.started, node.name)
         }
         if hasSenior { return }
         draft.record(.reinstated)
         claim(lastHeard: draft.now, &draft)
+    }
+
+    private static func displace(
+        _ holders: [(ListedNode, Displacement.Object)], by name: NodeID, _ draft: inout NodeDraft
+    ) {
+        for (other, object) in holders {
+            draft.whole.decide(about: other) {
+                displace(by: name, from: object, lastRan: $0.now, &$0)
+            }
+        }
     }
 
     private static func displace(
@@ -46,10 +61,12 @@ enum Displacements {
         DataTrust.noteAbsence(of: before, lastRan: lastRan, &draft)
     }
 
-    private static func holders(beside draft: NodeDraft) -> [(ListedNode, Displacement.Object)] {
-        let (index, profile) = (draft.list.index, draft.node.profile)
-        let onDisk = index.onDisk[profile.store]
-        let atAddress = index.atAddress[profile.address].filter { !onDisk.contains($0) }
+    private static func holders(ofPlaceOf mark: ProcessMark, beside draft: NodeDraft) -> [(
+        ListedNode, Displacement.Object
+    )] {
+        let onDisk = draft.list.index.onDisk[mark.store]
+        let atAddress = draft.list.index.atAddress[mark.address]
+            .filter { !onDisk.contains($0) }
         let names = onDisk.map { ($0, Displacement.Object.disk) } + atAddress.map { ($0, .address) }
         return names.compactMap { name, object in
             name == draft.name ? nil : draft.list.nodes[name].map { ($0, object) }

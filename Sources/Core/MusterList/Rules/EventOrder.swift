@@ -47,7 +47,11 @@ struct EventOrder {
             let stated = entry.statement.mark
             guard stated.counts(for: event.mark) else { return false }
             guard let holder else { return place.isOlder(than: entry.place) }
-            return !stated.counts(for: holder) && entry.place.time >= place.time
+            // An end that was read after the rival's start would have ended the rival.
+            let isLater =
+                entry.statement.isEnd
+                ? place.isOlder(than: entry.place) : entry.place.time >= place.time
+            return isLater && !stated.counts(for: holder)
         }
         return later.sorted { $0.place.time < $1.place.time }.map(\.statement.kind)
     }

@@ -26,7 +26,9 @@ enum Rivals {
 
     static func enter(_ event: LifecycleEvent, at place: LogPlace, _ draft: inout NodeDraft) {
         let wasSource = draft.node.isSource
-        draft.record(.rivalAppeared(Rival(event, at: place)))
+        let rival = Rival(event, at: place)
+        draft.record(.rivalAppeared(rival))
+        Displacements.claim(for: rival, &draft)
         if wasSource && !draft.node.isSource { draft.cancelCopiesFromNode(.sourceRestarted) }
     }
 

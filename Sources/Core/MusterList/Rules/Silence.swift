@@ -31,11 +31,12 @@ enum Silence {
         case .suspect where draft.whole.hasProvedSilence(until: downAt, lease: lease):
             draft.record(.fellSilent(lastHeard: heard))
             scheduleRemoval(&draft)
-        case .suspect where isHeardAgain(at: heard, draft),
-            .down where isHeardAgain(at: heard, draft):
+        case .suspect where isHeardAgain(at: heard, draft), .down where heard > node.livenessSince:
             if isTrailingHeartbeat(at: heard, draft) { return }
             draft.record(.returned)
             if node.removal != nil { draft.record(.removalCancelled(why: .heard)) }
+            // A heartbeat that a manager reads late still shows that the node was not down.
+            if draft.now - heard > lease { suspect(lastHeard: heard, by: nil, &draft) }
         case .down: scheduleRemoval(&draft)
         case .up, .suspect: break
         }

@@ -4,7 +4,18 @@ struct ConvergenceJudge {
 
     /// Whether the list is that of the running nodes.
     var hasConverged: Bool {
-        difference == nil && SilenceJudge(history: history).deadMember == nil
+        difference == nil && SilenceJudge(history: history).deadMember == nil && !isNoticingDeath
+    }
+
+    /// A request for a dead newcomer is answered only when its silence has made it down.
+    private var isNoticingDeath: Bool {
+        history.nodes.values.contains { record in
+            guard record.liveness != "down", history.wasAsked("add", about: record.node),
+                let holder = history.holder(of: record.node)
+            else { return false }
+            return !holder.isRunning && history.plan.isWatched(record.node)
+                && !holder.heartbeats.isEmpty
+        }
     }
 
     func judge() throws(ListBreach) {

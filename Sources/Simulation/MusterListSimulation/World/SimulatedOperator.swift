@@ -57,11 +57,14 @@ struct SimulatedOperator {
 
     // MARK: Help after the faults
 
-    /// Rule 10.20: a replacement waits while its successor is drained.
+    /// Rule 10.20: a replacement waits while its successor is drained, or says that it is not ready.
     func releaseSuccessors() throws {
-        for name in Set(history.requests.compactMap(\.newcomer)).sorted()
-        where history.nodes[name]?.notReady == "drained" {
-            try send("release", node: name)
+        for name in Set(history.requests.compactMap(\.newcomer)).sorted() {
+            let reason = history.nodes[name]?.notReady
+            if reason == "drained" { try send("release", node: name) }
+            if reason == "unready", let process = history.holder(of: name), process.isRunning {
+                service.changeReadiness(process.number)
+            }
         }
     }
 
