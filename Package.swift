@@ -334,9 +334,12 @@ func settings(_ name: String) -> [SwiftSetting] {
         .contains(name)
     // Other modules get the generic code of these, so that the compiler can specialize it there.
     // Passed with -Xfrontend, the option would lose against the default of a release build.
+    let generic = [
+        "MusterRuntime", "MusterFormat", "MusterList", "MusterChain", "MusterManagerCore",
+    ]
     if isForTests(), ["MusterValues", "MusterFormat"].contains(name) {
         settings.append(.unsafeFlags(["-Xfrontend", "-enable-cmo-everything"]))
-    } else if ["MusterFormat", "MusterChain", "MusterManagerCore"].contains(name) {
+    } else if generic.contains(name) {
         settings.append(.unsafeFlags(["-enable-cmo-everything"], .when(configuration: .release)))
     }
     if isForTests() {

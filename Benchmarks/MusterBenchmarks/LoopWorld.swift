@@ -109,7 +109,8 @@ struct LoopWorld {
                 inputs.append(.appended(token: token, append(record)))
             case .askJournalEnd(let ask, _):
                 inputs.append(.journalEnd(ask: ask, Offset(ends[.journal] ?? 0)))
-            case .begin(let ask, let partition, _, _):
+            case .begin(let takeover):
+                let (ask, partition) = (takeover.ask, takeover.partition)
                 let places = [Topic.events, .requests, .heartbeats].map { TopicPartition($0, 0) }
                 let beginning = TakeoverOffsets(
                     ask: ask, partition: partition,

@@ -163,9 +163,10 @@ struct JournalWorld {
             manager.outgoing.append((token, record))
         case .askJournalEnd(let ask, let partition):
             manager.questions.append(.end(ask, partition))
-        case .begin(let ask, let partition, let since, let lookBack):
-            manager.questions.append(.begin(ask, partition, lookBack: lookBack))
-            manager.since[partition] = since
+        case .begin(let takeover):
+            manager.questions.append(
+                .begin(takeover.ask, takeover.partition, lookBack: takeover.lookBack))
+            manager.since[takeover.partition] = takeover.since
         case .read(let partition, let offset): manager.reads[partition] = offset
         case .stopReading(let partition): manager.reads[partition] = nil
         // No transaction hides inputs here, so the loop does not ask.

@@ -199,7 +199,8 @@ struct ReplayedManager {
         case .askJournalEnd(let ask, let partition):
             answers.append(
                 .journalEnd(ask: ask, partition == home ? journalEnd : Offset(1)))
-        case .begin(let ask, let partition, _, _):
+        case .begin(let takeover):
+            let (ask, partition) = (takeover.ask, takeover.partition)
             answers.append(.began(beginning(ask, partition)))
         case .halt(let reason), .restart(let reason):
             trouble = reason

@@ -7,11 +7,16 @@ import MusterWire
 
 /// Passes each question about a cluster to the state machine of its kind. It has no rules of its own.
 package struct AnyMachine: StateMachine, Sendable {
-    /// A fact or a request.
-    package struct Message: Sendable {
-        var input: MusterModel.Input
+    /// A fact or a request. It is a class because it is large, and moves from queue to queue.
+    package final class Message: Sendable {
+        let input: MusterModel.Input
         /// Nil unless the input has its short form.
-        var objectionOfRaft: RaftObjection?
+        let objectionOfRaft: RaftObjection?
+
+        init(input: MusterModel.Input, objectionOfRaft: RaftObjection?) {
+            self.input = input
+            self.objectionOfRaft = objectionOfRaft
+        }
     }
 
     var raft = RaftMachine()
@@ -29,7 +34,7 @@ package struct AnyMachine: StateMachine, Sendable {
         cluster.raft.map { raft.note(message.input, heard, in: $0) } ?? .none
     }
 
-    package func decision(
+    package mutating func decision(
         on message: Message, _ heard: Heard, event: [UInt8], in cluster: AnyCluster, _ turn: Turn
     )
         -> (decision: AnyDecision, then: Urge)?
@@ -64,13 +69,14 @@ package struct AnyMachine: StateMachine, Sendable {
     // MARK: Evaluations
 
     package mutating func beginEvaluation(
-        of cluster: AnyCluster, isFull: Bool, _ sight: SightChange?, deadline: Timestamp?
+        of cluster: AnyCluster, _ urge: Urge, _ sight: SightChange?, at time: Timestamp,
+        deadline: Timestamp?
     ) {
         if let state = cluster.list {
-            list.beginEvaluation(of: state, isFull: isFull, sight, deadline: deadline)
+            list.beginEvaluation(of: state, urge, sight, at: time, deadline: deadline)
         }
         if let state = cluster.raft {
-            raft.beginEvaluation(of: state, isFull: isFull, sight, deadline: deadline)
+            raft.beginEvaluation(of: state, urge, sight, at: time, deadline: deadline)
         }
     }
 

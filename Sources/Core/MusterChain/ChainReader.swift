@@ -230,6 +230,9 @@ package struct ChainReader<State: ClusterFold> {
                 clusters[index].fold = ahead
             } else {
                 clusters[index].fold.evolve(decision, hash: hash)
+                if let ahead = clusters[index].ahead {
+                    clusters[index].fold.shareMemory(changedBy: decision, with: ahead)
+                }
             }
             let step = Applied(head: clusters.span[index].fold.head, decision: decision, left: left)
             applied.append(step)

@@ -33,6 +33,8 @@ package protocol ClusterFold: SnapshotState {
     /// Whether a change of a copy costs less than applying each decision to two states.
     var isCheapToCopy: Bool { get }
 
+    /// Saves memory that the state ahead has already spent on the same values. No value changes.
+    mutating func shareMemory(changedBy decision: Decision, with ahead: Self)
     /// The nodes that a decision takes out of something, without an event that names them.
     func nodesLeaving(in decision: Decision) -> [NodeID]
 
@@ -42,6 +44,7 @@ package protocol ClusterFold: SnapshotState {
 
 extension ClusterFold {
     package func nodesLeaving(in decision: Decision) -> [NodeID] { [] }
+    package mutating func shareMemory(changedBy decision: Decision, with ahead: Self) {}
     package mutating func prepareForPeople() {}
 }
 

@@ -5,7 +5,7 @@ package struct ListCommand: Hashable, Sendable {
     /// The kind of command.
     package enum Action: Hashable, Sendable {
         /// The node has to copy the data, and to answer with `synced` or `syncFailed`.
-        case syncGroup(CopyOrder)
+        indirect case syncGroup(CopyOrder)
         case addMember(MemberChange)
         case removeMember(MemberChange)
     }

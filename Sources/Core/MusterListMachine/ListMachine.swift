@@ -6,8 +6,9 @@ package import MusterValues
 
 /// Runs the rules of a `MemberList` in a manager.
 ///
-/// Only a request or a deadline leads to a look at all nodes. After a lifecycle event, the machine checks
-/// the nodes that wait for something, and after a heartbeat, the node if that is news about it.
+/// Only a request or a takeover leads to a look at all nodes. After a lifecycle event, the machine checks the
+/// nodes that it has changed, and those that wait for something. After a heartbeat, it checks the node if that is
+/// news about it. At a deadline, it repeats the checks that have named that time.
 package struct ListMachine: StateMachine {
     /// An input with the correlation of everything that follows from it.
     package struct Input: Sendable {
@@ -23,10 +24,14 @@ package struct ListMachine: StateMachine {
     private var heartbeats = ListHeartbeats()
     /// The nodes that the next evaluation checks besides its usual subjects.
     private var nodesToCheck: Set<NodeID> = []
+    /// The other checks that it has to make.
+    private var furtherChecks: Set<ListCheck> = []
     /// The version up to which it records that the commands are published; nil if there is nothing to record.
     private var publishedVersion: MembershipVersion?
     private var worklist = SubjectWorklist<ListCheck, ListEvent>([])
-    private var due: Timestamp?
+    /// Whether the last evaluation has stopped before its end.
+    private var isUnfinished = false
+    private var timers = CheckTimers()
 
     package init() {}
 
@@ -36,7 +41,7 @@ package struct ListMachine: StateMachine {
         if case .request = input.content { true } else { false }
     }
 
-    package func decision(
+    package mutating func decision(
         on input: Input, _ heard: Heard, event: [UInt8], in list: MemberList, _ turn: Turn
     )
         -> (decision: ListDecision, then: Urge)?
@@ -68,8 +73,10 @@ package struct ListMachine: StateMachine {
     // MARK: Evaluations
 
     package mutating func beginEvaluation(
-        of list: MemberList, isFull: Bool, _ sight: SightChange?, deadline: Timestamp?
+        of list: MemberList, _ urge: Urge, _ sight: SightChange?, at time: Timestamp,
+        deadline: Timestamp?
     ) {
+        let isFull = urge == .full || worklist.events.contains(where: \.needsAllChecks)
         // The decision to watch a node may have been lost, and its heartbeat may have been its last.
         if isFull, list.policy.liveness == .auto {
             for node in list.nodes.all
@@ -77,12 +84,14 @@ package struct ListMachine: StateMachine {
                 nodesToCheck.insert(node.name)
             }
         }
+        if isUnfinished { furtherChecks.formUnion(worklist.unfinished) }
+        // A list's time never goes back, so its checks may run at a later time than that of the log.
+        if urge >= .timed { furtherChecks.formUnion(timers.takeDue(at: max(time, list.at))) }
         let first =
             takeChecksOfNodes() + (publishedVersion.take().map { [.announcements($0)] } ?? [])
             + (sight.map { [.blindness($0.blindness)] } ?? [])
-        worklist = SubjectWorklist(first + (isFull ? list.allChecks : list.waitingChecks))
-        // All checks together yield every deadline.
-        due = isFull ? nil : deadline
+        worklist = SubjectWorklist(first + takeOtherChecks(of: list, all: isFull))
+        isUnfinished = true
     }
 
     package mutating func nextDecision(in list: MemberList, _ turn: Turn) -> ListDecision? {
@@ -90,7 +99,7 @@ package struct ListMachine: StateMachine {
             for (place, check) in zip(worklist.candidates.indices, worklist.candidates) {
                 let evidence = heartbeats.evidence(for: .check(check), in: list, turn)
                 let outcome = list.decide(.check(check), given: evidence, at: turn.at)
-                if let wakeUp = outcome.wakeUp { due = min(due ?? wakeUp, wakeUp) }
+                timers.note(outcome, of: check, at: turn.at)
                 if outcome.events.isEmpty { continue }
                 var decision = ListDecision(
                     at: turn.at, cause: .timer(worklist.takeDecidingSubject(at: place)),
@@ -99,11 +108,18 @@ package struct ListMachine: StateMachine {
                 decision.evidence = evidence
                 return decision
             }
-            if worklist.events.isEmpty { return nil }
+            isUnfinished = !worklist.events.isEmpty
+            guard isUnfinished else { return nil }
             let needsAll = worklist.events.contains(where: \.needsAllChecks)
             worklist.beginNextPass(
-                over: takeChecksOfNodes() + (needsAll ? list.allChecks : list.waitingChecks))
+                over: takeChecksOfNodes() + takeOtherChecks(of: list, all: needsAll))
         }
+    }
+
+    private mutating func takeOtherChecks(of list: MemberList, all: Bool) -> [ListCheck] {
+        let further = exchange(&furtherChecks, with: [])
+        if all { return list.allChecks }
+        return further.isEmpty ? list.waitingChecks : further.union(list.waitingChecks).inOrder
     }
 
     private mutating func takeChecksOfNodes() -> [ListCheck] {
@@ -114,7 +130,7 @@ package struct ListMachine: StateMachine {
         worklist.noteAppended(decision.events)
     }
 
-    package func deadline(in list: MemberList) -> Timestamp? { due }
+    package func deadline(in list: MemberList) -> Timestamp? { timers.next }
 
     // MARK: Results
 
@@ -152,6 +168,12 @@ extension ListMachine: HeartbeatListener {
     /// Only the check of a node finds its next deadline, so each event that can bring that forward leads to one.
     package mutating func dropOutdatedEvidence(after decision: ListDecision, in list: MemberList) {
         heartbeats.follow(decision)
+        if list.hasManyDepartures {
+            for case .node(let node, _) in decision.events
+            where list.nodes[node]?.isDeparting == true {
+                furtherChecks.insert(.removal(node))
+            }
+        }
         guard list.policy.liveness != .events else { return }
         for case .node(let node, let event) in decision.events {
             switch event {

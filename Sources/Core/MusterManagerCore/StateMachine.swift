@@ -27,8 +27,12 @@ package protocol StateMachine: HeartbeatListener {
 
     /// The decision about an input, and what has to be evaluated after it; nil if nothing follows.
     ///
+    /// It changes nothing, and is `mutating` only so that the call does not copy the machine.
+    ///
     /// - Parameter event: the input as a structured CloudEvent.
-    func decision(on input: Input, _ heard: Heard, event: [UInt8], in state: State, _ turn: Turn)
+    mutating func decision(
+        on input: Input, _ heard: Heard, event: [UInt8], in state: State, _ turn: Turn
+    )
         -> (decision: State.Decision, then: Urge)?
 
     /// A small decision that covers the same input as one that is too large for the log. It refuses a request.
@@ -37,13 +41,13 @@ package protocol StateMachine: HeartbeatListener {
 
     // MARK: Evaluations
 
-    /// Begins to look for what the time or the evidence calls for. An unfinished evaluation is dropped.
+    /// Begins to look for what the time or the evidence calls for. That includes the rest of an unfinished
+    /// evaluation.
     ///
-    /// - Parameters:
-    ///   - isFull: false if only that is due for which the machine has returned `Urge.partial`.
-    ///   - deadline: the one that the last evaluation has found.
+    /// - Parameter deadline: the one that the last evaluation has found.
     mutating func beginEvaluation(
-        of state: State, isFull: Bool, _ sight: SightChange?, deadline: Timestamp?)
+        of state: State, _ urge: Urge, _ sight: SightChange?, at time: Timestamp,
+        deadline: Timestamp?)
 
     /// The next decision of the evaluation; nil at its end.
     mutating func nextDecision(in state: State, _ turn: Turn) -> State.Decision?
@@ -90,6 +94,8 @@ package enum Urge: Comparable, Sendable {
     case none
     /// The state machine knows which part.
     case partial
+    /// Also what has waited: for its deadline, for a proof that the log works, or for its turn.
+    case timed
     case full
 }
 

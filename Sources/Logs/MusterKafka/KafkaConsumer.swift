@@ -11,9 +11,12 @@ final class KafkaConsumer {
     /// Nil if the client is this consumer's own.
     private let pool: KafkaClientPool?
 
+    /// What was read since librdkafka was last made to continue.
+    private var taken = (records: 0, bytes: 0)
+
     /// How much librdkafka fetches in advance.
-    static let prefetchedRecords = 100_000
-    static let prefetchedBytes = 32 << 20
+    private static let prefetchedRecords = 30_000
+    private static let prefetchedBytes = 16 << 20
 
     /// - Parameter bell: rung when the empty queue gets a record. It must outlive this consumer.
     init(_ query: KafkaQuery, for purpose: ReaderPurpose, isForInputs: Bool, bell: WakePipe)
@@ -55,9 +58,18 @@ final class KafkaConsumer {
                 ("fetch.error.backoff.ms", "100"), ("fetch.queue.backoff.ms", "10"),
                 ("queued.min.messages", "\(prefetchedRecords)"),
                 ("queued.max.messages.kbytes", "\(prefetchedBytes >> 10)"),
-                ("fetch.message.max.bytes", "4194304"), ("fetch.max.bytes", "\(32 << 20)"),
+                ("fetch.message.max.bytes", "\(1 << 20)"), ("fetch.max.bytes", "\(32 << 20)"),
                 ("receive.message.max.bytes", "100000000"),
             ])
+    }
+
+    /// Follows each batch, so that librdkafka fetches on while most of its advance is still unread.
+    func noteTaken(_ batch: RecordBatch) {
+        taken = (taken.records + batch.count, taken.bytes + batch.bytes)
+        guard taken.records > Self.prefetchedRecords / 3 || taken.bytes > Self.prefetchedBytes / 3
+        else { return }
+        taken = (0, 0)
+        continueFetching(batch.partition)
     }
 
     /// Makes librdkafka continue to fetch a partition.
@@ -65,7 +77,7 @@ final class KafkaConsumer {
     /// librdkafka stops fetching when it has fetched enough in advance. It checks this again
     /// only when the broker's thread has work, or after a second. The smallest possible request
     /// gives that thread work.
-    func continueFetching(_ partition: TopicPartition) {
+    private func continueFetching(_ partition: TopicPartition) {
         let list = rd_kafka_topic_partition_list_new(1)
         let entry = rd_kafka_topic_partition_list_add(
             list, client.name(of: partition.topic), partition.partition)

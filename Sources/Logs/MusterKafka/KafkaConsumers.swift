@@ -21,8 +21,6 @@ final class KafkaConsumers: @unchecked Sendable {
         var position: Offset
         /// Whether the consumer fetches the partition.
         var isFetched = false
-        /// The records and bytes read since the last call of `continueFetching`.
-        var taken = (records: 0, bytes: 0)
         /// How many times in a row the next batch could not be decoded.
         var badBatches = 0
         var issue: KafkaIssue?
@@ -290,15 +288,7 @@ final class KafkaConsumers: @unchecked Sendable {
         part.position = next
         part.issue = nil
         part.badBatches = 0
-        part.taken.records += views.count
-        part.taken.bytes += bytes
-        // At this point about half of the records fetched in advance are still unread.
-        if part.taken.records > KafkaConsumer.prefetchedRecords / 2
-            || part.taken.bytes > KafkaConsumer.prefetchedBytes / 2
-        {
-            part.taken = (0, 0)
-            consumer.continueFetching(partition)
-        }
+        consumer.noteTaken(batch)
         parts[partition] = part
         return batch
     }

@@ -1,6 +1,7 @@
 import CLibrdkafka
 import Dispatch
 import Glibc
+import MusterFormat
 import MusterLog
 import MusterRuntime
 import MusterValues
@@ -176,7 +177,7 @@ final class KafkaProducer: Sendable {
             fail(submission, refusal, &state)
             return true
         }
-        let headers = Self.headers(record.headers)
+        let headers = Self.headers(record.packedHeaders)
         // Owner: librdkafka, until its delivery report for the message. If it does not accept the
         // message, this function remains the owner.
         let pending = Unmanaged.passRetained(Pending(submission, live, self))
@@ -199,17 +200,18 @@ final class KafkaProducer: Sendable {
 
     /// librdkafka's list of headers; nil if there are none. Owner: the caller, until librdkafka
     /// accepts a message with the list.
-    private static func headers(_ headers: [Header]) -> OpaquePointer? {
-        if headers.isEmpty { return nil }
+    private static func headers(_ headers: PackedHeaders) -> OpaquePointer? {
+        if headers.count == 0 { return nil }
         let list = rd_kafka_headers_new(headers.count)
-        for header in headers {
-            // librdkafka reads a length of 0 as "up to the first NUL". `withBytes` provides a NUL
-            // in this case.
-            withBytes(header.name) { name, length in
-                withBytes(header.value) { value, size in
-                    _ = rd_kafka_header_add(
-                        list, name?.assumingMemoryBound(to: CChar.self), length, value, size)
-                }
+        headers.each { name, value in
+            // librdkafka reads a length of 0 as "up to the first NUL".
+            withUnsafeBytes(of: UInt8(0)) { nul in
+                let (text, content) = (
+                    name.isEmpty ? nul : name, value?.isEmpty == true ? nul : value
+                )
+                _ = rd_kafka_header_add(
+                    list, text.baseAddress?.assumingMemoryBound(to: CChar.self), name.count,
+                    content?.baseAddress, value?.count ?? 0)
             }
         }
         return list

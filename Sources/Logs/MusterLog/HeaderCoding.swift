@@ -1,4 +1,4 @@
-internal import MusterFormat
+package import MusterFormat
 package import MusterValues
 
 /// The headers of a record as one sequence of bytes, for backends that cannot store headers.
@@ -8,20 +8,19 @@ package import MusterValues
 /// names. A missing value is `null`. In SQL, `headers ->> 'ce_type'` returns the first header with
 /// this name.
 ///
-/// Otherwise the first byte is zero. Then each header has the length and the bytes of its name, and
-/// the length and the bytes of its value. A length has four bytes in big-endian order. The length
-/// 0xFFFFFFFF means a missing value.
+/// Otherwise they are the bytes of `PackedHeaders`.
 package enum HeaderCoding {
     /// Encodes headers; nil if there are none. The result begins with `{` exactly if it is UTF-8
     /// text.
-    package static func encode(_ headers: [Header]) -> [UInt8]? {
-        if headers.isEmpty { return nil }
+    package static func encode(_ headers: PackedHeaders) -> [UInt8]? {
+        if headers.count == 0 { return nil }
         var text = HeaderText()
-        for header in headers {
-            header.name.withUnsafeBytes { name in header.value.borrow { text.add(name, $0) } }
-        }
-        return text.finish() ?? frames(of: headers)
+        headers.each { text.add($0, $1) }
+        return text.finish() ?? headers.bytes
     }
+
+    /// The same for single headers.
+    package static func encode(_ headers: [Header]) -> [UInt8]? { encode(PackedHeaders(headers)) }
 
     /// The same for the headers of a record, without a copy of each.
     package static func encode(headersOf batch: RecordBatch, at index: Int) -> [UInt8]? {
@@ -72,39 +71,13 @@ package enum HeaderCoding {
 
     /// Encodes headers in the second form, which is faster to write and to read; nil if there are none.
     static func frames(of headers: [Header]) -> [UInt8]? {
-        if headers.isEmpty { return nil }
-        let size = 1 + 8 * headers.count + headers.size
-        return [UInt8](unsafeUninitializedCapacity: size) { memory, used in
-            let out = UnsafeMutableRawBufferPointer(memory)
-            func frame(_ bytes: [UInt8]?) {
-                let length = bytes.map { UInt32($0.count) } ?? .max
-                out.storeBytes(of: length.bigEndian, toByteOffset: used, as: UInt32.self)
-                let rest = UnsafeMutableRawBufferPointer(rebasing: out[(used + 4)...])
-                bytes?.withUnsafeBytes { rest.copyMemory(from: $0) }
-                used += 4 + (bytes?.count ?? 0)
-            }
-            (out[0], used) = (0, 1)
-            for header in headers {
-                frame(header.name)
-                frame(header.value)
-            }
-        }
+        headers.isEmpty ? nil : PackedHeaders(headers).bytes
     }
 
     /// Encodes the headers of a record in the second form, without a copy of each; nil if it has none.
     package static func frames(of batch: RecordBatch, at index: Int) -> [UInt8]? {
-        var out: [UInt8] = [0]
-        out.reserveCapacity(512)
-        func frame(_ bytes: UnsafeRawBufferPointer?) {
-            let length = bytes.map { UInt32($0.count) } ?? .max
-            withUnsafeBytes(of: length.bigEndian) { out += $0 }
-            if let bytes { out += bytes }
-        }
-        batch.eachHeader(at: index) { name, value in
-            frame(name)
-            frame(value)
-        }
-        return out.count > 1 ? out : nil
+        let packed = PackedHeaders { writer in batch.eachHeader(at: index) { writer.add($0, $1) } }
+        return packed.count == 0 ? nil : packed.bytes
     }
 
     fileprivate static let digits = [UInt8]("0123456789abcdef".utf8)

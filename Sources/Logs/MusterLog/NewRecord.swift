@@ -7,7 +7,7 @@ package struct NewRecord: Hashable, Sendable {
     /// The key for compaction; nil: no key. This differs from an empty key.
     package var key: [UInt8]?
     /// The headers, in order. Names may repeat.
-    package var headers: [Header]
+    package var packedHeaders: PackedHeaders
     /// nil: a tombstone. This differs from an empty value.
     package var value: [UInt8]?
     /// It is not stored. A log over HTTPS ignores it: no manager runs there.
@@ -18,15 +18,19 @@ package struct NewRecord: Hashable, Sendable {
     ) {
         self.partition = partition
         self.key = key
-        self.headers = headers
+        packedHeaders = PackedHeaders(headers)
         self.value = value
     }
 
     /// Creates a record from a message, for a partition of its topic.
     package init(_ message: OutgoingRecord, _ partition: Int32) {
-        self.init(
-            TopicPartition(message.topic, partition), key: message.key, headers: message.headers,
-            value: message.value)
+        self.partition = TopicPartition(message.topic, partition)
+        (key, packedHeaders, value) = (message.key, message.packedHeaders, message.value)
+    }
+
+    package var headers: [Header] {
+        get { packedHeaders.all }
+        set { packedHeaders = PackedHeaders(newValue) }
     }
 
     /// The maximum size of a record that every backend accepts: key, headers and value together.
@@ -40,7 +44,7 @@ package struct NewRecord: Hashable, Sendable {
     package static let storedBytesMax = (8 << 20) + (64 << 10)
 
     /// The size that these limits concern.
-    package var bytes: Int { (key?.count ?? 0) + headers.size + (value?.count ?? 0) }
+    package var bytes: Int { (key?.count ?? 0) + packedHeaders.size + (value?.count ?? 0) }
 }
 
 /// Called once with the result of an append.

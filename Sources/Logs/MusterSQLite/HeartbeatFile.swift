@@ -86,7 +86,7 @@ struct HeartbeatFile {
     }
 
     static func checksum(of record: NewRecord, at time: Timestamp) -> Int64 {
-        let parts = [record.key, HeaderCoding.encode(record.headers), record.value]
+        let parts = [record.key, HeaderCoding.encode(record.packedHeaders), record.value]
         let hash = SHA256.hash(of: parts.reduce(into: []) { $0 += $1 ?? [] })
         return Int64(bitPattern: hash.words.0) ^ time.milliseconds
     }

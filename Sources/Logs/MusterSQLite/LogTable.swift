@@ -132,7 +132,7 @@ final class LogTable {
             hasChecksum ? .insertWithChecksum : .insert, record.partition, offset, time.milliseconds
         )
         if hasChecksum { statement.bind(7, HeartbeatFile.checksum(of: record, at: time)) }
-        let headers = HeaderCoding.encode(record.headers)
+        let headers = HeaderCoding.encode(record.packedHeaders)
         try statement.run(binding: (4, record.key), (5, headers), (6, record.value))
     }
 

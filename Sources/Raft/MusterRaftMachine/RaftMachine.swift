@@ -73,9 +73,10 @@ package struct RaftMachine: StateMachine, Sendable {
     // MARK: Evaluations
 
     package mutating func beginEvaluation(
-        of state: ClusterState, isFull: Bool, _ sight: SightChange?, deadline: Timestamp?
+        of state: ClusterState, _ urge: Urge, _ sight: SightChange?, at time: Timestamp,
+        deadline: Timestamp?
     ) {
-        let subjects = chooser.takeSubjects(of: state, isFull: isFull)
+        let subjects = chooser.takeSubjects(of: state, isFull: urge >= .timed)
         worklist = SubjectWorklist((sight.map { [.blindness($0.blindness)] } ?? []) + subjects)
         due = deadline
         forgetDeadlineIfPassHasAllSubjects()

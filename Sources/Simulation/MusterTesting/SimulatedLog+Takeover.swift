@@ -6,10 +6,10 @@ extension SimulatedLog {
     /// The answer to `LoopEffect.begin`.
     ///
     /// - Parameter inputs: the partitions of facts, requests and heartbeats that the manager reads.
-    package func takeoverOffsets(
-        ask: UInt64, of partition: Int32, inputs: [TopicPartition], since: Timestamp?,
-        lookBack: Duration
-    ) -> TakeoverOffsets {
+    package func offsets(for takeover: Takeover, inputs: [TopicPartition]) -> TakeoverOffsets {
+        let (ask, partition, lookBack) = (takeover.ask, takeover.partition, takeover.lookBack)
+        let since = [takeover.since, record(at: takeover.firstEvent)?.appended].compactMap { $0 }
+            .min()
         var heartbeats = SortedMap<TopicPartition, Offset>()
         var heardFrom: Timestamp?
         for place in inputs where place.topic == .heartbeats {

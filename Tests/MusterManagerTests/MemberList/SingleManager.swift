@@ -88,14 +88,14 @@ struct SingleManager {
             let offset = log.append(record, at: now).position.offset
             answers.append(.appended(token: token, Appended(offset: offset, appended: now)))
         case .askJournalEnd(let ask, _): answers.append(.journalEnd(ask: ask, journalEnd))
-        case .begin(let ask, _, _, _):
+        case .begin(let takeover):
             let kept = [Topic.events, .requests, .heartbeats].map { TopicPartition($0, 0) }.map {
                 ($0, Offset.zero..<log.end(of: $0))
             }
             answers.append(
                 .began(
                     TakeoverOffsets(
-                        ask: ask, partition: 0, kept: kept, heartbeats: SortedMap(),
+                        ask: takeover.ask, partition: 0, kept: kept, heartbeats: SortedMap(),
                         journalEnd: journalEnd)))
         case .read(let partition, let offset): reads[partition] = offset
         case .stopReading(let partition): reads[partition] = nil

@@ -174,7 +174,8 @@ struct ManagerWorld {
         case .askJournalEnd(let ask, let partition):
             let end = log.end(of: TopicPartition(.journal, partition))
             inbox.append(.journalEnd(ask: ask, end))
-        case .begin(let ask, let partition, _, _):
+        case .begin(let takeover):
+            let (ask, partition) = (takeover.ask, takeover.partition)
             let kept = [Topic.events, .requests, .heartbeats].map { topic in
                 let place = TopicPartition(topic, partition)
                 return (partition: place, range: Offset.zero..<log.end(of: place))

@@ -132,6 +132,11 @@ extension AnyCluster: ClusterFold {
     package var isConsistent: Bool { list?.isConsistent ?? state.isConsistent }
     package var isCheapToCopy: Bool { list == nil }
 
+    package mutating func shareMemory(changedBy decision: AnyDecision, with ahead: AnyCluster) {
+        guard case .list(let decision) = decision.content, let other = ahead.list else { return }
+        list?.shareMemory(changedBy: decision, with: other)
+    }
+
     package func nodesLeaving(in decision: AnyDecision) -> [NodeID] {
         guard list == nil, case .single(let single) = decision.content else { return [] }
         return state.nodesLeaving(in: single)

@@ -7,7 +7,7 @@ package struct AnyDecision: ChainedDecision {
     /// The two forms.
     package enum Content: Sendable {
         /// A record of format 1. Raft clusters have these, and so do lists from 0.46.0.
-        case single(Decision)
+        indirect case single(Decision)
         /// An entry in a record of format 2.
         case list(ListDecision)
     }

@@ -1,16 +1,21 @@
 package import MusterFormat
 internal import MusterValues
 
-// A snapshot that is too large for a record is stored as one frame of Zstandard, under the same key. So
+// A large snapshot is stored as one frame of Zstandard, under the same key. So
 // it still replaces its predecessor in one step.
 extension StateSnapshot {
     /// The limit keeps a damaged record from taking all memory.
     private static var uncompressedBytesMax: Int { 512 << 20 }
 
+    /// Larger ones would fill the buffers of the manager and of every reader.
+    private static var plainBytesMax: Int { 256 << 10 }
+
     /// The record for the log; nil if the snapshot is too large even when it is compressed.
     package func recordThatFits(_ bytesMax: Int = Self.bytesMax) -> OutgoingRecord? {
         var record = outgoing()
-        guard let json = record.value, json.count > bytesMax else { return record }
+        guard let json = record.value, json.count > min(bytesMax, Self.plainBytesMax) else {
+            return record
+        }
         if json.count > Self.uncompressedBytesMax { return nil }
         let frame = Zstd.compress(json)
         record.value = frame

@@ -6,7 +6,7 @@ package struct OutgoingRecord: Hashable, Sendable {
     /// The cluster that determines the partition; nil if the sender chooses the partition.
     package var cluster: ClusterID?
     package var key: [UInt8]?
-    package var headers: [Header]
+    package var packedHeaders: PackedHeaders
     /// Nil is a tombstone.
     package var value: [UInt8]?
 
@@ -16,8 +16,13 @@ package struct OutgoingRecord: Hashable, Sendable {
         self.topic = topic
         self.cluster = cluster
         self.key = key
-        self.headers = headers
+        packedHeaders = PackedHeaders(headers)
         self.value = value
+    }
+
+    package var headers: [Header] {
+        get { packedHeaders.all }
+        set { packedHeaders = PackedHeaders(newValue) }
     }
 }
 
@@ -36,23 +41,24 @@ extension OutgoingRecord {
         correlation: String = "", causation: [UInt8]? = nil, key: [UInt8]?, value: [UInt8]
     ) {
         // The order is that of `CloudEvent.headers`.
-        var headers: [Header] = []
-        headers.reserveCapacity(8)
-        headers.append(Self.specVersion)
-        headers.append(Header(.id, id))
-        headers.append(Self.source)
-        headers.append(Header(.type, type.nameBytes))
-        if let subject { headers.append(Header(.subject, subject)) }
-        if !correlation.isEmpty {
-            headers.append(Header(.correlation, Array(correlation.utf8)))
+        packedHeaders = PackedHeaders { headers in
+            func add(_ attribute: CloudEvent.Attribute, _ value: [UInt8]?) {
+                if let value { headers.add(CloudEvent.headerNames[attribute.rawValue], value) }
+            }
+            add(.specVersion, Self.specVersion)
+            add(.id, id)
+            add(.source, Self.source)
+            add(.type, type.nameBytes)
+            add(.subject, subject)
+            add(.correlation, correlation.isEmpty ? nil : Array(correlation.utf8))
+            add(.causation, causation)
+            headers.add(CloudEvent.contentTypeOfData)
         }
-        if let causation { headers.append(Header(.causation, causation)) }
-        headers.append(CloudEvent.contentTypeOfData)
-        self.init(topic: type.topic, cluster: cluster, key: key, headers: headers, value: value)
+        (topic, self.cluster, self.key, self.value) = (type.topic, cluster, key, value)
     }
 
-    private static let specVersion = Header(.specVersion, Array(CloudEvent.specVersion.utf8))
-    private static let source = Header(.source, Array(managerSource.utf8))
+    private static let specVersion = Array(CloudEvent.specVersion.utf8)
+    private static let source = Array(managerSource.utf8)
 
     /// Deletes the records with this key from a compacted topic.
     package static func tombstone(_ topic: Topic, cluster: ClusterID? = nil, key: [UInt8]) -> Self {

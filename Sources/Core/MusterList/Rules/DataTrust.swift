@@ -56,8 +56,8 @@ enum DataTrust {
                 && list.nodes[name].map { $0.livenessSince <= lastRan } ?? false
         }
         return node.isSynced && !node.isAbsent
-            && !list.index.sources.keys.contains(where: hasItsWrites)
-            && !list.index.unconfirmedSources.keys.contains(where: hasItsWrites)
+            && !list.index.sources.contains(where: hasItsWrites)
+            && !list.index.unconfirmedSources.contains(where: hasItsWrites)
     }
 
     private static func protectAbsentMembers(
@@ -87,7 +87,7 @@ enum DataTrust {
         let (node, index) = (draft.node, draft.list.index)
         guard draft.policy.hasData, node.isSynced else { return nil }
         let hasEqual =
-            index.sources.keys.contains { $0 != node.name }
+            index.sources.contains { $0 != node.name }
             || node.isDataUnconfirmed && draft.hasOtherSource
         if !hasEqual { return .lastCopy(node.name) }
         return node.mayHaveNewestData ? .newestData(node.name) : nil

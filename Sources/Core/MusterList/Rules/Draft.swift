@@ -5,19 +5,21 @@ struct Draft {
     let list: MemberList
     let evidence: ListEvidence
     let now: Timestamp
-    /// The policy as the recorded events leave it.
-    private(set) var policy: ListPolicy
+    @Boxed private var newPolicy: ListPolicy?
     private(set) var outcome = ListOutcome()
 
     init(_ list: MemberList, _ evidence: ListEvidence, at now: Timestamp) {
         self.list = list
         self.evidence = evidence
         self.now = now
-        policy = list.policy
     }
 
+    /// The policy as the recorded events leave it.
+    var policy: ListPolicy { newPolicy ?? list.policy }
+
     mutating func record(_ event: ListEvent) {
-        if case .list(.configured(let new)) = event { policy = new }
+        if case .list(.configured(let new)) = event { newPolicy = new }
+        if outcome.events.isEmpty { outcome.events.reserveCapacity(2) }
         outcome.events.append(event)
     }
 
@@ -32,6 +34,7 @@ struct Draft {
         guard hasReached(moment) else { return false }
         guard let proved = evidence.provedUntil, moment > proved + lease / 2 else { return true }
         wakeUp(at: now + lease / 4)
+        outcome.awaitsProof = true
         return false
     }
 

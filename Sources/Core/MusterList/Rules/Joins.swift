@@ -91,7 +91,7 @@ enum Joins {
     /// After a failure, the search begins behind the last source, so that the attempts go round all of them.
     private static func freeSource(_ draft: inout NodeDraft) -> NodeID? {
         let busy = busySources(&draft)
-        let (index, policy, whole) = (draft.list.index, draft.policy, draft.whole)
+        let (list, policy, whole) = (draft.list, draft.policy, draft.whole)
         guard busy.count < policy.concurrentSyncsMax else { return nil }
         // This decision may have taken the data from the node itself, and may have displaced others.
         func isFree(_ source: NodeID) -> Bool {
@@ -99,11 +99,14 @@ enum Joins {
                 && busy.count { $0 == source } < policy.concurrentSyncsPerSourceMax
         }
         // Rule 10.16: a node rather waits for confirmed data than copies unconfirmed data.
-        let hasConfirmed = index.sources.keys.contains { !whole.isChanged($0) }
-        let sources = hasConfirmed ? index.sources : index.unconfirmedSources
-        let failed = draft.node.failure.flatMap { sources.place(holding: $0.source) }
-        return sources.keys.dropFirst(failed.map { $0 + 1 } ?? 0).first(where: isFree)
-            ?? sources.keys.first(where: isFree)
+        let hasConfirmed = list.index.sources.contains { !whole.isChanged($0) }
+        let sources = hasConfirmed ? list.index.sources : list.index.unconfirmedSources
+        if let failed = draft.node.failure?.source, sources.contains(failed),
+            let next = sources.first(where: { $0 > failed && isFree($0) })
+        {
+            return next
+        }
+        return sources.first(where: isFree)
     }
 
     /// Rule 10.4: the source of each open copy whose node shows that it still runs, or has only just begun.

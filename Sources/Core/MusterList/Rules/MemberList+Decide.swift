@@ -6,6 +6,8 @@ package struct ListOutcome: Sendable {
     package var events: [ListEvent] = []
     /// The earliest time at which the answer can change by itself; nil if it cannot.
     package var wakeUp: Timestamp?
+    /// Whether a newer proof that the log works can change the answer before that.
+    package var awaitsProof = false
 }
 
 extension MemberList {
@@ -55,16 +57,26 @@ extension MemberList {
                 || $0.rival != nil
         }
         return [.periodic] + watched.map(\.name).sorted().map(ListCheck.node)
-            + index.departing.keys.map(ListCheck.removal)
+            + index.departing.map(ListCheck.removal)
     }
 
     /// What an event about any node can let continue. If the first queued nodes get no source, the others
     /// get none either.
     package var waitingChecks: [ListCheck] {
-        let queued = index.queued.keys.prefix(proposals.open.count + 1)
-        return (queued + index.unsettled.keys).map(ListCheck.node)
-            + index.departing.keys.map(ListCheck.removal)
+        let queued = Array(index.queued.prefix(proposals.open.count + 1))
+        return (queued + index.unsettled).map(ListCheck.node)
+            + waitingRemovals.map(ListCheck.removal)
     }
+
+    /// Among many, the others need a check only after their own events, and at their deadlines.
+    private var waitingRemovals: [NodeID] {
+        guard hasManyDepartures else { return Array(index.departing) }
+        let proposed = proposals.open.filter { $0.automation == .removal }.map(\.node)
+        return proposed + index.awaitingOthers + (hasOutage ? [] : Array(index.awaitingOutageEnd))
+    }
+
+    /// Rule 10.6: whether a decision about each member that goes is too much for one event.
+    package var hasManyDepartures: Bool { index.departing.count > 16 }
 }
 
 extension ListEvent {
@@ -75,7 +87,7 @@ extension ListEvent {
     package var needsAllChecks: Bool {
         switch self {
         case .list(.announced): false
-        case .list, .node(_, .holdEnded), .node(_, .suspected), .node(_, .forgotten): true
+        case .list, .node(_, .holdEnded), .node(_, .forgotten): true
         case .node, .request: false
         }
     }

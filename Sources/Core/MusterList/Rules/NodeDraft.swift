@@ -20,8 +20,8 @@ struct NodeDraft {
 
     /// Whether another member is up and has the data.
     var hasOtherSource: Bool {
-        list.index.sources.keys.contains { $0 != name }
-            || list.index.unconfirmedSources.keys.contains { $0 != name }
+        list.index.sources.contains { $0 != name }
+            || list.index.unconfirmedSources.contains { $0 != name }
     }
 
     mutating func record(_ event: ListEvent.OfNode) {

@@ -11,6 +11,7 @@ enum Removals {
         if draft.node.isLeaving { return advanceLeave(&draft) }
         guard let removal = draft.node.removal else { return }
 
+        if ignoresOutage(untilEndOf: removal, &draft) { return }
         if let refusal = refusalIfSilenceProvesNothing(draft.list) ?? refusalOfAutomation(draft) {
             draft.withdrawProposals()
             if !refusal.hasSameReason(as: removal.blocked) {
@@ -26,6 +27,17 @@ enum Removals {
         {
             draft.remove(because: .silence)
         }
+    }
+
+    /// Rule 10.6. One more node can begin and end an outage again and again. With many pending removals,
+    /// each of them takes note of that only when it is due. It then gets its full delay anyway.
+    private static func ignoresOutage(
+        untilEndOf removal: ListedNode.Deadline, _ draft: inout NodeDraft
+    ) -> Bool {
+        let list = draft.list
+        return list.hasManyDepartures && removal.blocked == nil
+            && (list.hasOutage || removal.since < list.outageEnd ?? .zero)
+            && !draft.whole.hasReached(removal.due)
     }
 
     private static func restartDelay(because why: ListEvent.DelayReason, _ draft: inout NodeDraft) {

@@ -71,7 +71,7 @@ extension Draft {
             return new.request == request
         }
         return isNew
-            || list.index.departing.keys.contains {
+            || list.index.departing.contains {
                 list.nodes[$0]?.replacement?.request == request
             }
     }

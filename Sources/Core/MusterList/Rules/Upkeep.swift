@@ -5,13 +5,18 @@ enum Upkeep {
     /// A node that is gone stays in the state for so long. Until then, its heartbeat alone brings it back.
     private static let retention: Duration = .seconds(24 * 60 * 60)
     private static let forgottenPerDecisionMax = 256
+    /// Nodes that have gone one after another are forgotten together.
+    private static let pauseMin: Duration = .seconds(60)
 
     static func checkPeriodically(_ draft: inout Draft) {
         let (list, now) = (draft.list, draft.now)
         // No event leads to a look at all nodes, so the nodes that come and go meanwhile rely on this wake-up.
         draft.wakeUp(at: now + retention)
         Holds.recordExpiries(&draft)
-        let gone = list.nodes.sorted { mayBeForgotten($0, at: now) }
+        let gone = list.nodes.sorted { endOfRetention(of: $0).map { $0 <= now } ?? false }
+        if let next = list.nodes.all.lazy.compactMap(endOfRetention).min() {
+            draft.wakeUp(at: max(next, now + pauseMin))
+        }
         for node in gone.prefix(forgottenPerDecisionMax) {
             draft.record(.node(node.name, .forgotten))
         }
@@ -38,10 +43,10 @@ enum Upkeep {
     }
 
     /// Rule 10.8. An excluded or drained node stays, because it would otherwise return like a new one.
-    private static func mayBeForgotten(_ node: ListedNode, at now: Timestamp) -> Bool {
+    private static func endOfRetention(of node: ListedNode) -> Timestamp? {
         guard !node.isMember, node.liveness == .down || node.isLeaving, !node.isExcluded,
             node.holds.all.isEmpty, node.drains.all.isEmpty, node.rival == nil
-        else { return false }
-        return now - max(node.livenessSince, node.departure?.at ?? .zero) >= retention
+        else { return nil }
+        return max(node.livenessSince, node.departure?.at ?? .zero) + retention
     }
 }

@@ -1,12 +1,24 @@
 import MusterValues
 
 extension ListedNode {
-    private static let formerProcessesMax = 4
-
     /// Applies an event about this node.
     ///
     /// - Parameter id: the id that a command gets if the event issues one.
     mutating func apply(_ event: ListEvent.OfNode, id: CommandID, at now: Timestamp) {
+        fields.own.value.apply(event, id: id, at: now)
+        absentSince = isAbsent ? absentSince ?? now : nil
+    }
+
+    /// Precedes `cameUp`. A rival that gets the name has announced itself earlier, and ends after that event.
+    ///
+    /// - Parameter said: nil if no input has caused the event.
+    mutating func notePlaceOfStart(_ said: LogPlace?) { startPlace = said ?? rival?.place }
+}
+
+extension ListedNode.Fields {
+    private static let formerProcessesMax = 4
+
+    fileprivate mutating func apply(_ event: ListEvent.OfNode, id: CommandID, at now: Timestamp) {
         switch event {
         case .cameUp(let stated): begin(stated, at: now)
         case .standing(let change): apply(change)
@@ -26,7 +38,7 @@ extension ListedNode {
         case .joinRefused(let why), .leaveRefused(let why): refusal = why
         case .excluded: isExcluded = true
         case .copyOrdered(let order):
-            copy = OpenCopy(id: id, order: order, since: now)
+            copy = ListedNode.OpenCopy(id: id, order: order, since: now)
             refusal = nil
         case .copyFailed(let last): (copy, failure) = (nil, last)
         case .copyCancelled: copy = nil
@@ -38,7 +50,7 @@ extension ListedNode {
             endJoin(isSynced: true)
             memberSince = change.version
 
-        case .removalScheduled(let due): removal = Deadline(since: now, due: due)
+        case .removalScheduled(let due): removal = ListedNode.Deadline(since: now, due: due)
         case .removalRescheduled(let due, let why):
             if why != .extended { removal?.since = now }
             removal?.due = due
@@ -50,7 +62,7 @@ extension ListedNode {
         case .removed(_, let why):
             endJoin(isSynced: false)
             (memberSince, removal, replacement, staysByRequest) = (nil, nil, nil, false)
-            departure = Departure(at: now, why: why)
+            departure = ListedNode.Departure(at: now, why: why)
 
         case .held(let hold): holds[hold.id] = hold
         case .holdEnded(let id, let why):
@@ -62,13 +74,7 @@ extension ListedNode {
         case .proposed(.removal, _), .proposed(.replacement, _): removal?.blocked = nil
         case .proposalEnded, .ignored, .reportedGroups, .forgotten: break
         }
-        absentSince = isAbsent ? absentSince ?? now : nil
     }
-
-    /// Precedes `cameUp`. A rival that gets the name has announced itself earlier, and ends after that event.
-    ///
-    /// - Parameter said: nil if no input has caused the event.
-    mutating func notePlaceOfStart(_ said: LogPlace?) { startPlace = said ?? rival?.place }
 
     private mutating func begin(_ stated: NodeProfile, at now: Timestamp) {
         let old = profile.mark
@@ -107,7 +113,7 @@ extension ListedNode {
         }
     }
 
-    private mutating func setLiveness(_ new: Liveness, at now: Timestamp) {
+    private mutating func setLiveness(_ new: ListedNode.Liveness, at now: Timestamp) {
         if liveness != new { (liveness, livenessSince) = (new, now) }
     }
 

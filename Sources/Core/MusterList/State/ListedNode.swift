@@ -48,66 +48,70 @@ package struct ListedNode: Hashable, Sendable {
         }
     }
 
-    package var name: NodeID
-    package var profile = NodeProfile()
-    package var liveness = Liveness.up
-    package var livenessSince: Timestamp
-    /// Whether an event has made it down. Otherwise only its silence has.
-    package var isSaidToBeDown = false
-    /// Nil until it has sent a heartbeat.
-    package var heartbeatKind: HeartbeatKind?
-    /// The time of its last `nodeUp`.
-    package var started: Timestamp
-    /// Where the log has that event; nil if that is not known.
-    package var startPlace: LogPlace?
-    package var statements = Statements()
-    /// Its last processes that had a name or a number, oldest first.
-    package var formerProcesses: [ProcessMark] = []
-    @Boxed package var rival: Rival?
-    @Boxed package var displacement: Displacement?
-    /// When another node last reported it as up; nil if none has.
-    package var seenUp: Timestamp?
-    /// When its present start asked to leave; nil if it has not.
-    package var leavingSince: Timestamp?
+    var fields: CopyOnWrite<Fields>
 
-    /// The version that has added it, which orders the members; nil if it is no member.
-    package var memberSince: MembershipVersion?
-    /// Whether it is a member with the data.
-    package var isSynced = false
-    /// Rule 10.2: whether a copy may overwrite what is on the disk of this member.
-    package var isDataGivenUp = false
-    /// Rule 10.16: whether it may have lost its data without saying so.
-    package var isDataUnconfirmed = false
-    /// Rule 10.17: whether it may have writes that no source has.
-    package var mayHaveNewestData = false
-    /// Since when it has been down, suspect or displaced; nil if it is none of these.
-    package var absentSince: Timestamp?
-    /// Whether an operator has taken it out, so that it joins only by request.
-    package var isExcluded = false
-    /// Whether an operator has cancelled its removal. No other is planned until it was up again.
-    package var staysByRequest = false
-    @Boxed package var copy: OpenCopy?
-    /// Nil unless its last copy has failed.
-    @Boxed package var failure: CopyFailure?
-    /// The requests that wait until it is a member with the data. They allow a copy over its own data.
-    package var requests: [RequestID] = []
-    /// Why it does not join or leave; nil if nothing is recorded.
-    @Boxed package var refusal: ListRefusal?
-    @Boxed package var removal: Deadline?
-    /// Nil for a member, and for a node that never was one.
-    package var departure: Departure?
-    @Boxed package var replacement: Replacement?
+    /// What it consists of. Each field is also a property of `ListedNode` itself.
+    struct Fields: Hashable, Sendable {
+        var name: NodeID
+        var profile = NodeProfile()
+        var liveness = Liveness.up
+        var livenessSince: Timestamp
+        /// Whether an event has made it down. Otherwise only its silence has.
+        var isSaidToBeDown = false
+        /// Nil until it has sent a heartbeat.
+        var heartbeatKind: HeartbeatKind?
+        /// The time of its last `nodeUp`.
+        var started: Timestamp
+        /// Where the log has that event; nil if that is not known.
+        var startPlace: LogPlace?
+        var statements = Statements()
+        /// Its last processes that had a name or a number, oldest first.
+        var formerProcesses: [ProcessMark] = []
+        @Boxed var rival: Rival?
+        @Boxed var displacement: Displacement?
+        /// When another node last reported it as up; nil if none has.
+        var seenUp: Timestamp?
+        /// When its present start asked to leave; nil if it has not.
+        var leavingSince: Timestamp?
 
-    /// Each has an id, and none expires.
-    package var drains = Claims()
-    package var holds = Claims()
-    package var endedHolds = EndedHolds()
-    /// The newest decisions about it.
-    package var trail = Trail()
+        /// The version that has added it, which orders the members; nil if it is no member.
+        var memberSince: MembershipVersion?
+        /// Whether it is a member with the data.
+        var isSynced = false
+        /// Rule 10.2: whether a copy may overwrite what is on the disk of this member.
+        var isDataGivenUp = false
+        /// Rule 10.16: whether it may have lost its data without saying so.
+        var isDataUnconfirmed = false
+        /// Rule 10.17: whether it may have writes that no source has.
+        var mayHaveNewestData = false
+        /// Since when it has been down, suspect or displaced; nil if it is none of these.
+        var absentSince: Timestamp?
+        /// Whether an operator has taken it out, so that it joins only by request.
+        var isExcluded = false
+        /// Whether an operator has cancelled its removal. No other is planned until it was up again.
+        var staysByRequest = false
+        @Boxed var copy: OpenCopy?
+        /// Nil unless its last copy has failed.
+        @Boxed var failure: CopyFailure?
+        /// The requests that wait until it is a member with the data. They allow a copy over its own data.
+        var requests: [RequestID] = []
+        /// Why it does not join or leave; nil if nothing is recorded.
+        @Boxed var refusal: ListRefusal?
+        @Boxed var removal: Deadline?
+        /// Nil for a member, and for a node that never was one.
+        var departure: Departure?
+        @Boxed var replacement: Replacement?
+
+        /// Each has an id, and none expires.
+        var drains = Claims()
+        var holds = Claims()
+        var endedHolds = EndedHolds()
+        /// The newest decisions about it.
+        var trail = Trail()
+    }
 
     package init(_ name: NodeID, at now: Timestamp) {
-        self.name = name
-        (livenessSince, started) = (now, now)
+        fields = CopyOnWrite(Fields(name: name, livenessSince: now, started: now))
     }
 
     package var isMember: Bool { memberSince != nil }
@@ -115,6 +119,11 @@ package struct ListedNode: Hashable, Sendable {
 
     /// Whether it is up and stays, but is no member with the data yet.
     package var isCandidate: Bool { liveness == .up && !isLeaving && !isSynced }
+
+    /// Whether it is a member that is down, wants to leave, or is to be replaced.
+    package var isDeparting: Bool {
+        isMember && (liveness == .down || isLeaving || replacement != nil)
+    }
 
     /// Whether it waits only for a member from which it can copy.
     var waitsForSource: Bool { isCandidate && refusal?.code == .noSource }

@@ -39,6 +39,17 @@ extension MemberList {
         }
     }
 
+    /// Lets the node that a decision is about share its memory with an equal one in another list.
+    /// That does not pay during a copy.
+    package mutating func shareMemory(changedBy decision: ListDecision, with other: MemberList) {
+        guard case .node(let name, _)? = decision.events.last, let twin = other.nodes[name],
+            twin.copy == nil
+        else {
+            return
+        }
+        nodes.update(name) { if $0 == twin { $0 = twin } }
+    }
+
     // MARK: Nodes
 
     private mutating func apply(
@@ -46,18 +57,22 @@ extension MemberList {
     ) {
         let (now, policy, hadOutage) = (at, policy, hasOutage)
         var (old, new) = (NodeIndex.Entry(), NodeIndex.Entry())
-        var isKnown = false
-        nodes.update(name) { node in
-            isKnown = true
-            old = NodeIndex.Entry(node, policy)
+        var isNew = false
+        if case .cameUp = event, nodes[name] == nil {
+            isNew = true
+            insert(name)
         }
-        if case .cameUp = event, !isKnown { insert(name) }
         applyToList(event, about: name, id: id)
         nodes.update(name) { node in
+            if !isNew { old = NodeIndex.Entry(node, policy) }
             if case .cameUp = event { node.notePlaceOfStart(said) }
             node.apply(event, id: id, at: now)
             node.trail.append(id.sequence)
             new = NodeIndex.Entry(node, policy)
+        }
+        if case .forgotten = event {
+            nodes.remove(name)
+            new = NodeIndex.Entry()
         }
         index.replace(old, with: new, of: name)
         countUnreplaced(old, new)
@@ -114,7 +129,6 @@ extension MemberList {
             proposals.end(automation, of: name, why ?? .approved(name))
         case .forgotten:
             proposals.end(nil, of: name, .unknownNode(name))
-            nodes.remove(name)
             forgotten.removeAll { $0 == name }
             if forgotten.count == Self.memoryMax { forgotten.removeFirst() }
             forgotten.append(name)

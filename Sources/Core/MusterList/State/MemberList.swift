@@ -59,51 +59,56 @@ package struct MemberList: Equatable, Sendable {
         }
     }
 
-    package var id: ClusterID
-    /// The last decision in this state, and its time.
-    package var head: Head
-    package var at = Timestamp.zero
-    /// For each input partition, the offset up to which inputs were considered.
-    package var next = SortedMap<TopicPartition, Offset>()
+    var fields: CopyOnWrite<Fields>
 
-    package var policy = ListPolicy()
-    /// False until a decision has recorded the policy.
-    package var isConfigured = false
-    /// It rises by one with each member that is added or removed.
-    package var version = MembershipVersion(0)
-    package var nodes = NodeTable()
-    /// It follows from the nodes and the policy. After setting these, call `rebuildIndex`.
-    package internal(set) var index = NodeIndex()
-    /// Nil until the list is founded, like `founded`.
-    package var origin: Origin?
-    /// It tells this list from one with the same name in another log. A restore keeps it.
-    package var founded: Timestamp?
-    /// Rule 10.9: what was said about nodes whose `nodeUp` may be read later.
-    package var earlyStatements = SortedMap<NodeID, Statements>()
+    /// What it consists of. Each field is also a property of `MemberList` itself.
+    struct Fields: Equatable, Sendable {
+        var id: ClusterID
+        /// The last decision in this state, and its time.
+        var head: Head
+        var at = Timestamp.zero
+        /// For each input partition, the offset up to which inputs were considered.
+        var next = SortedMap<TopicPartition, Offset>()
 
-    package var pauses = Claims()
-    package var proposals = Proposals()
-    /// When the log was last restored from a backup; nil if it never was.
-    package var restoredAt: Timestamp?
-    /// Set from a restore until an operator confirms the list.
-    package var awaitsConfirmation = false
-    /// It suspends all changes; nil if there is none.
-    package var groupReport: GroupReport?
-    package var blind: Blind?
-    /// Rule 10.6: how many missing members no added one has replaced.
-    package var unreplacedCount = 0
-    /// When enough members were up again after the last outage; nil if there was none.
-    package var outageEnd: Timestamp?
+        var policy = ListPolicy()
+        /// False until a decision has recorded the policy.
+        var isConfigured = false
+        /// It rises by one with each member that is added or removed.
+        var version = MembershipVersion(0)
+        var nodes = NodeTable()
+        /// It follows from the nodes and the policy. After setting these, call `rebuildIndex`.
+        var index = NodeIndex()
+        /// Nil until the list is founded, like `founded`.
+        var origin: Origin?
+        /// It tells this list from one with the same name in another log. A restore keeps it.
+        var founded: Timestamp?
+        /// Rule 10.9: what was said about nodes whose `nodeUp` may be read later.
+        var earlyStatements = SortedMap<NodeID, Statements>()
 
-    package var recentEvents = RecentEvents()
-    /// The last requests, oldest first.
-    package var answers: [Answer] = []
-    /// The additions and removals that may not be on the topic `commands` yet, oldest first.
-    package var announcements: [ListCommand] = []
-    /// The last forgotten nodes, oldest first. After a takeover, their end is published again.
-    package var forgotten: [NodeID] = []
-    /// The newest decisions about the whole list.
-    package var trail = Trail()
+        var pauses = Claims()
+        var proposals = Proposals()
+        /// When the log was last restored from a backup; nil if it never was.
+        var restoredAt: Timestamp?
+        /// Set from a restore until an operator confirms the list.
+        var awaitsConfirmation = false
+        /// It suspends all changes; nil if there is none.
+        var groupReport: GroupReport?
+        var blind: Blind?
+        /// Rule 10.6: how many missing members no added one has replaced.
+        var unreplacedCount = 0
+        /// When enough members were up again after the last outage; nil if there was none.
+        var outageEnd: Timestamp?
+
+        var recentEvents = RecentEvents()
+        /// The last requests, oldest first.
+        var answers: [Answer] = []
+        /// The additions and removals that may not be on the topic `commands` yet, oldest first.
+        var announcements: [ListCommand] = []
+        /// The last forgotten nodes, oldest first. After a takeover, their end is published again.
+        var forgotten: [NodeID] = []
+        /// The newest decisions about the whole list.
+        var trail = Trail()
+    }
 
     /// So many requests and forgotten nodes are remembered.
     static let memoryMax = 1024
@@ -112,8 +117,7 @@ package struct MemberList: Equatable, Sendable {
 
     /// - Parameter genesis: the hash that the first record of the cluster extends.
     package init(id: ClusterID, genesis: Hash) {
-        self.id = id
-        head = Head(sequence: SequenceNumber(0), hash: genesis)
+        fields = CopyOnWrite(Fields(id: id, head: Head(sequence: SequenceNumber(0), hash: genesis)))
     }
 
     /// Call it after the nodes or the policy were set otherwise than by an event.

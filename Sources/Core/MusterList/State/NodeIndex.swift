@@ -2,9 +2,6 @@ package import MusterValues
 
 /// The nodes of a list by their condition, so that no decision has to look at all of them.
 package struct NodeIndex: Equatable, Sendable {
-    /// A sorted set of names.
-    package typealias Names = SortedMap<NodeID, Bool>
-
     package private(set) var memberCount = 0
     /// The number of members that are not up.
     package private(set) var absentCount = 0
@@ -13,16 +10,20 @@ package struct NodeIndex: Equatable, Sendable {
     /// How many watched nodes have each lease. Nodes that are down and no members are left out.
     package private(set) var leases = SortedMap<Duration, Int>()
     /// The sources whose data is confirmed, and the others. Both are empty in a list without data.
-    private(set) var sources = Names()
-    private(set) var unconfirmedSources = Names()
+    private(set) var sources = SortedNames()
+    private(set) var unconfirmedSources = SortedNames()
     /// The source of each open copy, by its target.
     package private(set) var copies = SortedMap<NodeID, NodeID>()
     /// The nodes that wait only for a free source.
-    private(set) var queued = Names()
+    private(set) var queued = SortedNames()
     /// The nodes that have a rival, or want to join and have no recorded refusal.
-    private(set) var unsettled = Names()
-    /// The members that are down, want to leave, or are to be replaced.
-    package private(set) var departing = Names()
+    private(set) var unsettled = SortedNames()
+    /// The members that may have to go.
+    package private(set) var departing = SortedNames()
+    /// Those of them that wait for the end of an outage.
+    private(set) var awaitingOutageEnd = SortedNames()
+    /// Those of them that wait for another member: a source with their data, or their successor.
+    private(set) var awaitingOthers = SortedNames()
     /// The nodes that have each address and each disk, and are not displaced. Only old journals give several.
     private(set) var atAddress = Holders<String>()
     private(set) var onDisk = Holders<StoreID>()
@@ -56,6 +57,8 @@ package struct NodeIndex: Equatable, Sendable {
         fileprivate var isQueued = false
         fileprivate var isUnsettled = false
         fileprivate var isDeparting = false
+        fileprivate var awaitsOutageEnd = false
+        fileprivate var awaitsOthers = false
         fileprivate var address: String?
         fileprivate var disk: StoreID?
 
@@ -75,8 +78,13 @@ package struct NodeIndex: Equatable, Sendable {
             isQueued = node.waitsForSource
             isUnsettled =
                 node.rival != nil || node.isCandidate && node.refusal == nil && copiesFrom == nil
-            isDeparting =
-                isMember && (node.liveness == .down || node.isLeaving || node.replacement != nil)
+            isDeparting = node.isDeparting
+            if isDeparting {
+                let obstacle = (node.isLeaving ? node.refusal : node.removal?.blocked)?.code
+                awaitsOutageEnd = obstacle == .outage
+                awaitsOthers =
+                    obstacle == .lastCopy || obstacle == .newestData || node.replacement != nil
+            }
             if node.displacement == nil, isMember || node.liveness != .down && !node.isLeaving {
                 address = node.profile.address.isEmpty ? nil : node.profile.address
                 disk = policy.hasData ? node.profile.store : nil
@@ -98,14 +106,20 @@ package struct NodeIndex: Equatable, Sendable {
             count(old.lease, -1)
             count(new.lease, 1)
         }
-        if old.isSource != new.isSource { sources[node] = new.isSource ? true : nil }
+        if old.isSource != new.isSource { sources.set(node, isIncluded: new.isSource) }
         if old.isUnconfirmedSource != new.isUnconfirmedSource {
-            unconfirmedSources[node] = new.isUnconfirmedSource ? true : nil
+            unconfirmedSources.set(node, isIncluded: new.isUnconfirmedSource)
         }
         if old.copiesFrom != new.copiesFrom { copies[node] = new.copiesFrom }
-        if old.isQueued != new.isQueued { queued[node] = new.isQueued ? true : nil }
-        if old.isUnsettled != new.isUnsettled { unsettled[node] = new.isUnsettled ? true : nil }
-        if old.isDeparting != new.isDeparting { departing[node] = new.isDeparting ? true : nil }
+        if old.isQueued != new.isQueued { queued.set(node, isIncluded: new.isQueued) }
+        if old.isUnsettled != new.isUnsettled { unsettled.set(node, isIncluded: new.isUnsettled) }
+        if old.isDeparting != new.isDeparting { departing.set(node, isIncluded: new.isDeparting) }
+        if old.awaitsOutageEnd != new.awaitsOutageEnd {
+            awaitingOutageEnd.set(node, isIncluded: new.awaitsOutageEnd)
+        }
+        if old.awaitsOthers != new.awaitsOthers {
+            awaitingOthers.set(node, isIncluded: new.awaitsOthers)
+        }
         if old.address != new.address { atAddress.move(node, from: old.address, to: new.address) }
         if old.disk != new.disk { onDisk.move(node, from: old.disk, to: new.disk) }
     }

@@ -55,6 +55,7 @@ extension DecisionLoop {
         send(record.decisions, bytes, record.envelope, hash, token: record.token, index)
     }
 
+    @inline(__always)
     private func nextEnvelope(_ index: Int) -> JournalEnvelope {
         JournalEnvelope(extending: ahead(index).head, of: reader.clusters.span[index].fold.id)
     }

@@ -6,6 +6,8 @@ internal import MusterValues
 // The turn of one cluster: consider its queued inputs, evaluate its subjects, and append the
 // decisions. Each decision rests on the state ahead, and is appended without waiting for earlier
 // decisions.
+//
+// A call of a function that is not `mutating` copies the whole loop, so those for each input are inlined.
 
 extension DecisionLoop {
     /// After this number of records from one evaluation, other clusters get their turn.
@@ -25,6 +27,7 @@ extension DecisionLoop {
         sendOpenRecord(index)
     }
 
+    @inline(__always)
     private func hasRoomForDecision(_ index: Int) -> Bool {
         pipelines[index].window.hasRoom(limit: settings.windowMax)
     }
@@ -48,6 +51,7 @@ extension DecisionLoop {
     /// Whether an input must wait until the heartbeats have been read that existed when this
     /// manager took over. The age of a request is measured against the newest heartbeat. Otherwise
     /// a request that expired while no manager was running would be accepted.
+    @inline(__always)
     private func waitsForHeartbeatHistory(_ input: Machine.Input, _ index: Int) -> Bool {
         guard Machine.isRequest(input) else { return false }
         return heartbeats.isBehind
@@ -63,7 +67,7 @@ extension DecisionLoop {
         let moment = clock.moment(of: item.appended, after: ahead(index).at, now: now)
         // Only the owner of a cluster keeps its evidence. Another manager may read an input that is in a
         // wrong partition.
-        if owned[reader.clusters.span[index].partition] != nil {
+        if owned.place(holding: reader.clusters.span[index].partition) != nil {
             let heard = Heard(position: item.position, appended: moment)
             let urge = pipelines[index].machine.note(item.input, heard, in: ahead(index))
             pipelines[index].schedule.request(urge)
@@ -89,7 +93,7 @@ extension DecisionLoop {
         }
         let heard = Heard(position: item.position, appended: item.appended)
         guard
-            let (decision, urge) = pipelines.span[index].machine.decision(
+            let (decision, urge) = pipelines[index].machine.decision(
                 on: item.input, heard, event: item.event, in: ahead(index), turn)
         else { return nil }
         pipelines[index].schedule.request(urge)
@@ -104,6 +108,7 @@ extension DecisionLoop {
         }
     }
 
+    @inline(__always)
     private func turn(at moment: Timestamp, _ index: Int) -> Turn {
         let at = max(moment, ahead(index).at)
         return Turn(
@@ -119,12 +124,12 @@ extension DecisionLoop {
         guard isCaughtUp(index), !isStopping, pipelines[index].ledger.queue.isEmpty,
             let time = clock.time(now)
         else {
-            // Everything is evaluated anyway when the manager has caught up.
-            if !isCaughtUp(index) || isStopping { pipelines[index].schedule.cancelRequest() }
+            // The cluster gets a turn when the manager has caught up.
+            if !isCaughtUp(index) || isStopping { pipelines[index].schedule.postpone() }
             return
         }
         if let deadline = pipelines[index].schedule.deadline, deadline <= time {
-            pipelines[index].schedule.requestFullEvaluation()
+            pipelines[index].schedule.request(.timed)
         }
         guard pipelines[index].schedule.isRequested else { return }
         // The evaluation continues when decisions in flight were read back.
@@ -167,9 +172,9 @@ extension DecisionLoop {
 
     /// Appends what the state machine finds to decide, as far as there is room.
     private mutating func evaluate(_ index: Int, _ time: Timestamp) {
-        let isFull = pipelines[index].schedule.takeRequest() == .full
+        let urge = pipelines[index].schedule.takeRequest()
         pipelines[index].machine.beginEvaluation(
-            of: ahead(index), isFull: isFull, blindnessDetector.change(for: ahead(index), now: now),
+            of: ahead(index), urge, blindnessDetector.change(for: ahead(index), now: now), at: time,
             deadline: pipelines[index].schedule.deadline)
         let recordsMax = pipelines[index].window.inFlight.count + Self.recordsPerTurnMax
         while let decision = pipelines[index].machine.nextDecision(
@@ -184,7 +189,7 @@ extension DecisionLoop {
             }
             pipelines[index].machine.noteAppended(decision)
             if pipelines[index].window.inFlight.count >= recordsMax || !hasRoomForDecision(index) {
-                return pipelines[index].schedule.requestFullEvaluation()
+                return pipelines[index].schedule.request(.timed)
             }
         }
     }

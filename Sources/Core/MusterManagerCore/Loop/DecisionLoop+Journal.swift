@@ -67,10 +67,7 @@ extension DecisionLoop {
         if let token = pipelines[index].window.confirm(accepted.hash) {
             pipelinesByDecisionToken[token] = nil
             let cluster = reader.clusters.span[index].fold.id
-            for applied in accepted.decisions {
-                effects.logChangedMembers(
-                    in: applied.decision, number: applied.head.sequence, of: cluster)
-            }
+            effects.logChangedMembers(in: accepted, of: cluster)
         } else {
             publisher.updateGate(of: reader.clusters.span[index].partition) { [now] in
                 $0.noteDecisionOfOtherManager(now: now)

@@ -20,10 +20,12 @@ extension DecisionLoop {
             owned[partition] = OwnedPartition(
                 beginToken: token, checkpointOffsets: checkpointer.newest[partition]?.positions,
                 decidedOffsets: reader.decidedInputOffsets(of: partition))
-            effects.append(
-                .begin(
-                    ask: token, partition: partition, since: history.since,
-                    lookBack: history.lookBack))
+            let events = TopicPartition(.events, partition)
+            let resumed = checkpointer.newest[partition]?.positions[events] ?? .zero
+            let takeover = Takeover(
+                ask: token, partition: partition, since: history.since, lookBack: history.lookBack,
+                firstEvent: Position(events, resumed))
+            effects.append(.begin(takeover))
             effects.log(.notice, "this manager works on partition \(partition)")
         }
     }
@@ -51,7 +53,7 @@ extension DecisionLoop {
             if reader.clusters.span[index].partition == partition {
                 pipelines[index].machine.release()
                 pipelines[index].schedule.deadline = nil
-                pipelines[index].schedule.cancelRequest()
+                pipelines[index].schedule.postpone()
                 noteNeedOfProof(index)
             }
         }

@@ -8,12 +8,14 @@ extension DecisionLoop {
     /// The shortest lease for which this manager writes probes; nil if it writes none.
     package var leaseToProve: Duration? { isStopping ? nil : proofNeeds.shortestLease }
 
+    @inline(__always)
     package var proof: LogProof {
         var proof = LogProof(readUntil: readUntil)
         proof.gaps = gaps.all
         return proof
     }
 
+    @inline(__always)
     private var readUntil: Timestamp {
         guard let provenAt = probes.provenAt, let time = clock.time(now) else { return .zero }
         return time - (now - provenAt)
@@ -41,7 +43,7 @@ extension DecisionLoop {
 
     mutating func noteGap(before appended: Timestamp, in partition: TopicPartition) {
         let length = gaps.note(appended, in: partition)
-        if length > .zero { evaluateAgain(proofNeeds.clusters(affectedByGapOf: length)) }
+        if length > .zero { evaluateAgain(proofNeeds.clusters(affectedByGapOf: length), .full) }
     }
 
     /// Follows each move of the partition's cursor.
@@ -49,20 +51,20 @@ extension DecisionLoop {
         guard let reached = heartbeats.cursors[partition]?.reached else { return }
         let before = probes.provenAt
         probes.noteRead(partition, upTo: reached)
-        if probes.provenAt != before { evaluateAgain(proofNeeds.takeWaiting()) }
+        if probes.provenAt != before { evaluateAgain(proofNeeds.takeWaiting(), .timed) }
     }
 
     /// - Returns: whether the token is that of a probe.
     mutating func acknowledgeProbe(_ token: UInt64, at offset: Offset) -> Bool {
         let before = probes.provenAt
         guard probes.acknowledge(token, at: offset) else { return false }
-        if probes.provenAt != before { evaluateAgain(proofNeeds.takeWaiting()) }
+        if probes.provenAt != before { evaluateAgain(proofNeeds.takeWaiting(), .timed) }
         return true
     }
 
-    private mutating func evaluateAgain(_ clusters: [Int]) {
+    private mutating func evaluateAgain(_ clusters: [Int], _ urge: Urge) {
         for index in clusters {
-            pipelines[index].schedule.requestFullEvaluation()
+            pipelines[index].schedule.request(urge)
             agenda.add(index)
         }
     }

@@ -13,7 +13,7 @@ extension DecisionLoop {
         case .journal: readJournal(batch)
         case .snapshots: readCheckpoints(batch)
         case .heartbeats: readHeartbeats(batch)
-        case .events, .requests: readInputs(batch)
+        case .events, .requests: readInputs(batch, nil)
         case .commands, .members, .quarantine: break
         }
     }
@@ -40,7 +40,8 @@ extension DecisionLoop {
 
     // MARK: Facts and requests
 
-    private mutating func readInputs(_ batch: RecordBatch) {
+    /// - Parameter decoded: nil if the driver has left that to the loop.
+    mutating func readInputs(_ batch: RecordBatch, _ decoded: DecodedInputs<Decoder>?) {
         let partition = batch.partition
         let journalPartition = reader.journalPartition(of: partition)
         // Ignore a late batch of an earlier `read` that starts after the position: taking that
@@ -50,6 +51,7 @@ extension DecisionLoop {
         else { return }
         // The records are read again when fewer inputs wait.
         if isReadingPaused { return }
+        let records = (decoded ?? DecodedInputs(batch, inputs)).records
         let backlogEnd = ownership.backlog[partition]
         var isFirst = true
         for index in batch.indices {
@@ -62,18 +64,21 @@ extension DecisionLoop {
             }
             if isLive { isFirst = false }
             clock.note(record.appended, isLive: isLive, from: .others, now: now)
-            readInput(batch, index, Position(partition, record.offset), record.appended)
+            take(records[index], batch, index)
         }
         owned.update(journalPartition) { $0.advance(past: batch) }
         if !ownership.inputBarrier.isReached { resumeIfInputBarrierIsReached(of: journalPartition) }
         if !ownership.isCaughtUp { beginEvaluatingIfCaughtUp([journalPartition]) }
     }
 
-    private mutating func readInput(
-        _ batch: RecordBatch, _ index: Int, _ position: Position, _ appended: Timestamp
+    private mutating func take(
+        _ decoded: DecodedInputs<Decoder>.Record, _ batch: RecordBatch, _ index: Int
     ) {
+        let (position, appended) = (
+            Position(batch.partition, batch[index].offset), batch[index].appended
+        )
         do throws(JSONReadError) {
-            guard let (input, cluster, event) = try inputs.input(batch, index) else { return }
+            guard let (input, cluster, event) = try decoded.get() else { return }
             guard admits(cluster) else {
                 throw JSONReadError(
                     sentence:
@@ -150,7 +155,7 @@ extension DecisionLoop {
             owned[partition]?.inputBarrier.advance(to: positions, now: now) == true
         else { return }
         for index in pipelines.indices where reader.clusters.span[index].partition == partition {
-            pipelines[index].schedule.requestFullEvaluation()
+            pipelines[index].schedule.request(.timed)
             agenda.add(index)
         }
     }

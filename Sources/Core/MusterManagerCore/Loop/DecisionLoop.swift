@@ -150,6 +150,7 @@ package struct DecisionLoop<Decoder: InputDecoder> {
     private mutating func handle(_ input: LoopInput) {
         switch input {
         case .records(let batch): withExtendedLifetime(batch) { read(batch) }
+        case .inputs(let batch, let decoded): readInputs(batch, decoded as? DecodedInputs<Decoder>)
         case .appended(let token, let place): handleAcknowledgement(token, place)
         case .appendFailed(let token, let error): handleFailedAppend(token, error)
         case .journalEnd(let token, let end): handleJournalEnd(end, token: token)

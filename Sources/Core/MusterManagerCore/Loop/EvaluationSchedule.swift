@@ -7,12 +7,12 @@ package import MusterValues
 /// requests are merged:
 ///
 /// ```
-/// none ──report──► partial ──decision, request or deadline──► full
-///   ▲                 │                                         │
-///   └─────────────────┴────────────── takeRequest ──────────────┘
+/// none ──report──► partial ──deadline──► timed ──request or takeover──► full
+///   ▲                 │                    │                              │
+///   └─────────────────┴──── takeRequest ───┴──────────────────────────────┘
 /// ```
 ///
-/// Invariant: a postponed request is not lost; the next evaluation covers everything.
+/// Invariant: a postponed request is not lost; the next evaluation covers it.
 package struct EvaluationSchedule: Sendable {
     /// When the cluster must be evaluated even without an input, by the log's clock.
     var deadline: Timestamp?
@@ -20,7 +20,7 @@ package struct EvaluationSchedule: Sendable {
     /// until this manager has read that record too.
     var unreadEvidence: Position?
     private var requested = Urge.none
-    private var isPostponed = false
+    private var postponed = Urge.none
     private var gracePeriod: GracePeriod?
 
     /// After a takeover, the nodes get one lease to be heard. Otherwise all nodes would be marked
@@ -44,8 +44,6 @@ package struct EvaluationSchedule: Sendable {
     /// Asks for an evaluation. The larger of two requests counts.
     package mutating func request(_ urge: Urge) { requested = max(requested, urge) }
 
-    mutating func cancelRequest() { requested = .none }
-
     /// Requests a full evaluation, which waits for newer evidence or for the monotonic time `end`.
     package mutating func beginGracePeriod(until end: Duration, newestEvidence: Position?) {
         gracePeriod = GracePeriod(newestEvidenceAtStart: newestEvidence, end: end)
@@ -65,11 +63,11 @@ package struct EvaluationSchedule: Sendable {
     }
 
     /// Withdraws the request until the next evaluation, so that the cluster can leave the agenda.
-    package mutating func postpone() { (requested, isPostponed) = (.none, true) }
+    package mutating func postpone() { (requested, postponed) = (.none, max(requested, postponed)) }
 
     /// Returns what is requested, and clears the request.
     package mutating func takeRequest() -> Urge {
-        defer { (requested, isPostponed) = (.none, false) }
-        return isPostponed ? .full : requested
+        defer { (requested, postponed) = (.none, .none) }
+        return max(requested, postponed)
     }
 }

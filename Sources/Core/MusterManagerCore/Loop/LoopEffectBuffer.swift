@@ -1,3 +1,4 @@
+import MusterChain
 internal import MusterValues
 
 /// Collects the effects of one call of `DecisionLoop.handle`, in order, and hands out the tokens by
@@ -19,15 +20,28 @@ package struct LoopEffectBuffer: Sendable {
         effects.append(.writeLogLine(ManagerLogLine(level: level, text: text, cluster: cluster)))
     }
 
-    /// The journal has every step. The manager's own log only says who has joined and left.
-    mutating func logChangedMembers(
-        in decision: some ManagedDecision, number: SequenceNumber, of cluster: ClusterID
+    /// The journal has every step. The manager's own log only says who has joined and left, or how many.
+    mutating func logChangedMembers<State: ManagedState>(
+        in record: ChainReader<State>.Accepted, of cluster: ClusterID
     ) {
-        for (node, removal) in decision.memberChanges {
+        let changes = record.decisions.flatMap { applied in
+            applied.decision.memberChanges.map { (change: $0, number: applied.head.sequence) }
+        }
+        if changes.count > Self.namedChangesMax, let first = changes.first, let last = changes.last
+        {
+            let joins = changes.count { $0.change.removal == nil }
+            let counts = "members added: \(joins), removed: \(changes.count - joins)"
+            return log(
+                .notice, "\(counts), in decisions \(first.number) to \(last.number)", cluster)
+        }
+        for ((node, removal), number) in changes {
             let change = removal.map { "was removed (\($0))" } ?? "has joined"
             log(.notice, "\(node) \(change) in decision \(number)", cluster)
         }
     }
+
+    /// If one record has more changes, they share a line.
+    private static let namedChangesMax = 16
 
     /// Removes the effects, and returns them.
     package mutating func takeAll() -> [LoopEffect] {

@@ -5,16 +5,18 @@ package import MusterValues
 package enum LoopInput: Sendable {
     /// Records of one partition were read, in order.
     case records(RecordBatch)
+    /// The same for facts or requests, with their `DecodedInputs`.
+    indirect case inputs(RecordBatch, decoded: any Sendable)
     /// A record that the loop asked to append was acknowledged.
     case appended(token: UInt64, Appended)
     /// The append failed. The record may still be written, now or later.
-    case appendFailed(token: UInt64, LogError)
+    indirect case appendFailed(token: UInt64, LogError)
     /// The end of a journal partition, read after the loop had asked for it.
     case journalEnd(ask: UInt64, Offset)
     /// All partitions that this manager is to work on.
     case assigned(Set<Int32>)
     /// The answer to `begin`: where the inputs of a partition are.
-    case began(TakeoverOffsets)
+    indirect case began(TakeoverOffsets)
     /// Retention deleted inputs before they were read, or the partition ends before the position.
     case outOfRange(Position, kept: Range<Offset>)
     /// Where the partitions of the heartbeats end now; nil if some heartbeats cannot be read.
@@ -70,9 +72,8 @@ package enum LoopEffect: Sendable {
     case askJournalEnd(ask: UInt64, partition: Int32)
     /// Ask the log where the facts and requests of a journal partition end.
     case askInputEnds(partition: Int32)
-    /// Find the inputs of the partition. Heartbeats are needed from `since`, or from `lookBack`
-    /// before the newest heartbeat if that is earlier.
-    case begin(ask: UInt64, partition: Int32, since: Timestamp?, lookBack: Duration)
+    /// Find the inputs of a partition.
+    case begin(Takeover)
     /// Read a partition from this offset, even if it is already being read.
     case read(TopicPartition, from: Offset)
     case stopReading(TopicPartition)

@@ -26,6 +26,9 @@ package struct SubjectWorklist<Subject: Equatable & Sendable, Event: Sendable>: 
         subjects[next...].dropLast(unchangedSuffixLength)
     }
 
+    /// The candidates, and the subject of the last decision, which may not have been appended.
+    package var unfinished: ArraySlice<Subject> { subjects[max(0, next - 1)...] }
+
     /// Returns the candidate that has given a decision. The pass continues after that subject.
     package mutating func takeDecidingSubject(at index: Int) -> Subject {
         (next, unchangedSuffixLength) = (index + 1, 0)

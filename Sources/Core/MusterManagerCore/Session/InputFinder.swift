@@ -4,14 +4,6 @@ internal import MusterValues
 
 /// Asks the log where a manager begins to read, and where the heartbeats end.
 struct InputFinder: Sendable {
-    /// A `LoopEffect.begin`.
-    struct BeginRequest: Sendable {
-        let ask: UInt64
-        let partition: Int32
-        let since: Timestamp?
-        let lookBack: Duration
-    }
-
     let log: any EventLog
     /// The number of partitions in the journal's header.
     let journalPartitionCount: Int32
@@ -19,10 +11,16 @@ struct InputFinder: Sendable {
     /// Answers several requests together, because all of them need the same heartbeats.
     ///
     /// - Parameter counts: the number of partitions of each topic.
-    func beginnings(_ requests: [BeginRequest], _ counts: [Topic: Int32]) async throws
+    func beginnings(_ requests: [Takeover], _ counts: [Topic: Int32]) async throws
         -> [TakeoverOffsets]
     {
-        let since = requests.compactMap(\.since).min()
+        var times = requests.compactMap(\.since)
+        for request in requests {
+            if let waiting = try await log.readOne(request.firstEvent) {
+                times.append(waiting.appended)
+            }
+        }
+        let since = times.min()
         let lookBack = requests.map(\.lookBack).max() ?? .zero
         var heartbeatRanges: [(partition: TopicPartition, range: Range<Offset>)] = []
         var starts = SortedMap<TopicPartition, Offset>()

@@ -14,6 +14,7 @@ final class ManagerSession: Sendable {
     private let reader: any LogReader
     private let presence: ManagerPresence
     private let finder: InputFinder
+    private let appender: Appender
     private let healthMonitor: LogHealthMonitor
     private let mailbox = Mailbox<Message>()
     /// Opened to hand the partitions over and to shut the loop down gracefully.
@@ -28,12 +29,22 @@ final class ManagerSession: Sendable {
     /// Ends a pause of the reader.
     private let readerWakeUps = Mailbox<Void>()
 
+    /// Tells the reader that the loop has taken its last records.
+    private let takenReads = Mailbox<Void>()
+
     /// An event for the loop.
     private enum Message: Sendable {
         case input(LoopInput)
         /// The state must be rebuilt from the log.
         case restart(String)
-        case failed(LogError)
+        indirect case failed(LogError)
+
+        var hasRecords: Bool {
+            switch self {
+            case .input(.records), .input(.inputs): true
+            case .input, .restart, .failed: false
+            }
+        }
     }
 
     /// How the session ended.
@@ -54,6 +65,7 @@ final class ManagerSession: Sendable {
         logger = manager.logger
         self.reader = reader
         self.presence = presence
+        appender = Appender(manager.log) { [mailbox] in mailbox.send(Self.message($0, $1)) }
         healthMonitor = LogHealthMonitor(of: manager, finder, presence) { [mailbox] in
             mailbox.send(.input($0))
         }
@@ -61,13 +73,13 @@ final class ManagerSession: Sendable {
 
     static var now: Duration { .nanoseconds(SystemClock.bootNanoseconds()) }
 
-    func work(_ loop: DecisionLoop<some InputDecoder>, as member: String) async throws -> Outcome {
+    func work<Decoder>(_ loop: DecisionLoop<Decoder>, as member: String) async throws -> Outcome {
         try await withThrowingTaskGroup(of: Void.self) { tasks in
             defer {
                 shutdownRequested.open()
                 tasks.cancelAll()
             }
-            tasks.addTask { await self.read() }
+            tasks.addTask { await self.read(Decoder.self) }
             tasks.addTask { await self.followAssignments(member) }
             tasks.addTask { await self.followReplacements() }
             tasks.addTask { await self.watchTopics() }
@@ -77,6 +89,7 @@ final class ManagerSession: Sendable {
             tasks.addTask { await self.healthMonitor.logFaults() }
             tasks.addTask { await self.presence.run() }
             let outcome = try await drive(loop)
+            await appender.drain()
             await reader.close()
             return outcome
         }
@@ -84,19 +97,26 @@ final class ManagerSession: Sendable {
 
     // MARK: Inputs of the loop
 
-    private func read() async {
+    /// Facts and requests are decoded here, while the loop decides the earlier ones.
+    private func read<Decoder: InputDecoder>(_: Decoder.Type) async {
+        let decoder = Decoder()
+        func input(_ batch: RecordBatch) -> LoopInput {
+            guard [.events, .requests].contains(batch.partition.topic) else {
+                return .records(batch)
+            }
+            return .inputs(batch, decoded: DecodedInputs(batch, decoder))
+        }
         var pace = ReadingPace()
         let start = ContinuousClock.now
         var pause = Duration.milliseconds(50)
         while !Task.isCancelled {
             do {
-                while mailbox.count > 64 && !Task.isCancelled {
-                    try await Task.sleep(for: .milliseconds(1))
-                }
                 let isCollecting = pace.isCollecting && mayPauseReader.load(ordering: .relaxed)
                 let batches = try await reader.next(
                     max: 2048, waitingUpTo: isCollecting ? .zero : .seconds(1))
-                mailbox.send(contentsOf: batches.map { .input(.records($0)) })
+                mailbox.send(contentsOf: batches.map { .input(input($0)) })
+                // Otherwise the loop would decide a long backlog before it reads any decision back.
+                if !batches.isEmpty { _ = await takenReads.next() }
                 let heartbeats = batches.filter { $0.partition.topic == .heartbeats }
                 pace.note(heartbeats: heartbeats.reduce(0) { $0 + $1.count }, at: .now - start)
                 if isCollecting, batches.isEmpty {
@@ -262,12 +282,14 @@ final class ManagerSession: Sendable {
                     ContinuousClock.now + max(.milliseconds(1), $0 - Self.now)
                 }
                 var inputs: [LoopInput] = []
-                for message in await mailbox.next(until: deadline) {
+                let messages = await mailbox.next(until: deadline)
+                if messages.contains(where: \.hasRecords) { takenReads.send(()) }
+                for message in messages {
                     switch message {
                     case .input(let input):
                         inputs.append(input)
                         // What is decided from one batch is appended before the next is considered.
-                        guard case .records = input else { continue }
+                        guard message.hasRecords else { continue }
                         try perform(loop.handle(inputs, now: Self.now), &tasks, &outcome)
                         inputs = []
                     case .restart(let reason):
@@ -300,16 +322,15 @@ final class ManagerSession: Sendable {
         _ effects: [LoopEffect], _ tasks: inout ThrowingDiscardingTaskGroup<any Error>,
         _ outcome: inout Outcome?
     ) throws {
-        var requests: [InputFinder.BeginRequest] = []
+        var requests: [Takeover] = []
+        var appends: [Appender.Append] = []
         for effect in effects {
             switch effect {
-            case .append(let token, let record): append(record, token)
+            case .append(let token, let record): appends.append((token, record))
             case .askJournalEnd(let ask, let partition):
                 tasks.addTask { await self.fetchJournalEnd(ask, partition) }
             case .askInputEnds(let partition): tasks.addTask { await self.askInputEnds(partition) }
-            case .begin(let ask, let partition, let since, let lookBack):
-                requests.append(
-                    .init(ask: ask, partition: partition, since: since, lookBack: lookBack))
+            case .begin(let takeover): requests.append(takeover)
             case .read(let partition, let offset): reader.assign(partition, from: offset)
             case .stopReading(let partition): reader.unassign(partition)
             case .check(let position, let hash):
@@ -322,6 +343,7 @@ final class ManagerSession: Sendable {
             case .ended: outcome = outcome ?? .ended
             }
         }
+        if !appends.isEmpty { appender.submit(appends) }
         if !requests.isEmpty { tasks.addTask { [requests] in await self.begin(requests) } }
     }
 
@@ -337,14 +359,15 @@ final class ManagerSession: Sendable {
 
     // MARK: Effects of the loop
 
-    private func append(_ record: NewRecord, _ token: UInt64) {
-        log.submit(record) { [mailbox] result in
-            switch result {
-            case .success(let place): mailbox.send(.input(.appended(token: token, place)))
-            case .failure(let error):
-                // A damaged partition can never be written again, so retrying is useless.
-                if case .damaged = error { return mailbox.send(.failed(error)) }
-                mailbox.send(.input(.appendFailed(token: token, error)))
+    private static func message(_ token: UInt64, _ result: Result<Appended, LogError>) -> Message {
+        switch result {
+        case .success(let place): .input(.appended(token: token, place))
+        // A damaged partition can never be written again, so retrying is useless.
+        case .failure(let error):
+            if case .damaged = error {
+                .failed(error)
+            } else {
+                .input(.appendFailed(token: token, error))
             }
         }
     }
@@ -392,7 +415,7 @@ final class ManagerSession: Sendable {
         }
     }
 
-    private func begin(_ requests: [InputFinder.BeginRequest]) async {
+    private func begin(_ requests: [Takeover]) async {
         let beginnings = await retryingUntilAnswered("finding the start of the inputs") {
             () -> [TakeoverOffsets] in
             let counts = try await log.partitionCounts().filter { $0.key.isInput }

@@ -7,7 +7,9 @@ extension NewRecord: WireObject {
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try partition.visit(&field)
+        var headers = headers
         try field.content(&key, &headers, &value)
+        field.set(&self.headers, to: headers)
     }
 }
 

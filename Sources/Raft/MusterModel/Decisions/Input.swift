@@ -22,7 +22,7 @@ package struct Input: Hashable, Sendable {
     /// The content of an input.
     package enum Content: Hashable, Sendable {
         case fact(Fact)
-        case request(Request)
+        indirect case request(Request)
         case wake(Subject)
     }
 

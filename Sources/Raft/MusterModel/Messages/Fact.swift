@@ -1,5 +1,5 @@
 /// A report of a node, an agent or an observer. It arrives on the topic `events`.
-package enum Fact: Hashable, Sendable {
+package indirect enum Fact: Hashable, Sendable {
     case nodeUp(NodeUp)
     /// Groups of the node's announcement with that version. They come before it, or are added later.
     case nodeGroups(NodeIdentity, version: UInt64, ListedGroups)

@@ -9,10 +9,10 @@ package struct InputMessage: Hashable, Sendable {
     /// The content of a message.
     package enum Content: Hashable, Sendable {
         case fact(Fact)
-        case request(Request)
+        indirect case request(Request)
         case heartbeat(Heartbeat)
         /// A report on the topic `heartbeats`.
-        case report(GroupsReport)
+        indirect case report(GroupsReport)
     }
 
     package init(_ cluster: ClusterID, _ content: Content) {

@@ -13,27 +13,39 @@ struct ShortForm {
     /// Nil if messages with this content have only one form.
     init?(of full: InputMessage.Content) {
         switch full {
-        case .fact(.nodeUp):
-            self.init(
-                .nodeUp, ["store", "start", "boot", "role", "blank", "groupsVersion", "groups"])
-        case .fact(.nodeLeaving): self.init(.nodeLeaving, ["store", "start", "reason"])
-        case .fact(.synced): self.init(.synced, ["store", "start", "group", "index"])
-        case .fact(.syncFailed):
-            self.init(.syncFailed, ["store", "start", "group", "reason", "retryable"])
+        case .fact(.nodeUp): self.init(.nodeUp)
+        case .fact(.nodeLeaving): self.init(.nodeLeaving)
+        case .fact(.synced): self.init(.synced)
+        case .fact(.syncFailed): self.init(.syncFailed)
         case .heartbeat(var heartbeat):
             heartbeat.isShort = true
-            self.init(zero: .heartbeat(heartbeat), ["store", "start", "boot"])
+            self.init(zero: .heartbeat(heartbeat), Self.fullMembers(of: nil))
         case .fact, .request, .report: return nil
         }
     }
 
-    private init(_ kind: LifecycleEvent.Kind, _ fullMembers: [StaticString]) {
-        self.init(zero: .fact(.lifecycle(LifecycleEvent(kind, of: .zero))), fullMembers)
+    private init(_ kind: LifecycleEvent.Kind) {
+        let zero = InputMessage.Content.fact(.lifecycle(LifecycleEvent(kind, of: .zero)))
+        self.init(zero: zero, Self.fullMembers(of: kind))
     }
 
     private init(zero: InputMessage.Content, _ fullMembers: [StaticString]) {
         self.zero = zero
         self.fullMembers = fullMembers
+    }
+
+    /// Empty for a message without a full form.
+    ///
+    /// - Parameter kind: nil for a heartbeat.
+    private static func fullMembers(of kind: LifecycleEvent.Kind?) -> [StaticString] {
+        switch kind {
+        case nil: ["store", "start", "boot"]
+        case .nodeUp: ["store", "start", "boot", "role", "blank", "groupsVersion", "groups"]
+        case .nodeLeaving: ["store", "start", "reason"]
+        case .synced: ["store", "start", "group", "index"]
+        case .syncFailed: ["store", "start", "group", "reason", "retryable"]
+        case .nodeDown, .nodeReady, .nodeUnready: []
+        }
     }
 
     /// A message that lists Raft groups has no short form, so its publisher learns of a mistake at once.
@@ -45,11 +57,13 @@ struct ShortForm {
     func isForm(of data: JSONObject) -> Bool {
         var object = data
         return markOfRaft.flatMap { object.member($0) }?.isNull ?? true
-            && missingMember(in: data) != nil
+            && Self.missingMember(of: fullMembers, in: data) != nil
     }
 
     /// The first member of the full form that the data lacks; nil if it has all.
-    private func missingMember(in data: JSONObject) -> StaticString? {
+    private static func missingMember(of fullMembers: [StaticString], in data: JSONObject)
+        -> StaticString?
+    {
         var data = data
         return fullMembers.first { data.member($0)?.isNull ?? true }
     }
@@ -60,11 +74,9 @@ struct ShortForm {
         -> RaftObjection?
     {
         guard message.needsMemberList else { return nil }
-        let form = InputMessage.Content(zero: message.type, on: message.topic).flatMap(
-            Self.init(of:))
-        let member = form?.missingMember(in: try data.object())
         let kind: LifecycleEvent.Kind? =
             if case .fact(.lifecycle(let event)) = message.content { event.kind } else { nil }
+        let member = missingMember(of: fullMembers(of: kind), in: try data.object())
         return RaftObjection(
             kind: kind, missingMember: member?.description, isStructured: isStructured)
     }

@@ -115,12 +115,9 @@ final class ManagerProcess {
             inbox.append(.journalEnd(ask: ask, log.end(of: TopicPartition(.journal, partition))))
         case .askInputEnds(let partition):
             inbox.append(.inputEnds(log.ends(of: inputs(partition)), asked: partition))
-        case .begin(let ask, let partition, let since, let lookBack):
-            let offsets = log.takeoverOffsets(
-                ask: ask, of: partition,
-                inputs: inputs(partition) + log.partitions(of: .heartbeats),
-                since: since, lookBack: lookBack)
-            inbox.append(.began(offsets))
+        case .begin(let takeover):
+            let read = inputs(takeover.partition) + log.partitions(of: .heartbeats)
+            inbox.append(.began(log.offsets(for: takeover, inputs: read)))
         case .check(let position, let hash):
             if SHA256.hash(of: log.record(at: position)?.value ?? []) != hash {
                 throw ListBreach(.manager, "a check finds another record at \(position)")

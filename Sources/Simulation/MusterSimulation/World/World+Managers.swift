@@ -184,8 +184,8 @@ extension World {
             let end = log.end(of: TopicPartition(.journal, partition))
             managers[index].inbox.append(.journalEnd(ask: ask, end))
             wakeManager(index, in: dice.time(1, 10))
-        case .begin(let ask, let partition, let since, let lookBack):
-            managers[index].inbox.append(.began(beginning(ask, partition, since: since, lookBack)))
+        case .begin(let takeover):
+            managers[index].inbox.append(.began(beginning(takeover)))
             wakeManager(index, in: dice.time(1, 10))
         case .read(let partition, let offset):
             managers[index].reads[partition] = offset
@@ -209,15 +209,12 @@ extension World {
         }
     }
 
-    private func beginning(
-        _ ask: UInt64, _ partition: Int32, since: Timestamp?, _ lookBack: Duration
-    ) -> TakeoverOffsets {
-        let numbers = (0..<log.width).filter { $0 % Self.partitions == partition }
+    private func beginning(_ takeover: Takeover) -> TakeoverOffsets {
+        let numbers = (0..<log.width).filter { $0 % Self.partitions == takeover.partition }
         let inputs = [Topic.events, .requests, .heartbeats].flatMap { topic in
             numbers.map { TopicPartition(topic, $0) }
         }
-        return log.takeoverOffsets(
-            ask: ask, of: partition, inputs: inputs, since: since, lookBack: lookBack)
+        return log.offsets(for: takeover, inputs: inputs)
     }
 
     // MARK: Landing
