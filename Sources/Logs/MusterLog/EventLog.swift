@@ -53,6 +53,11 @@ package protocol EventLog: AnyObject, Sendable {
     /// beyond the end).
     func readOne(_ position: Position) async throws(LogError) -> LogRecord?
 
+    /// The records of a compacted partition whose keys begin with a text, in order. Nil if there are more
+    /// than `max`, or if the backend has no index of keys: the caller then reads the partition.
+    func records(of partition: TopicPartition, keyPrefix: String, max: Int)
+        async throws(LogError) -> [LogRecord]?
+
     /// The range of offsets that can be read. The next record gets its upper bound or a larger
     /// offset. Each call asks the log. Empty if the partition has no records.
     func range(of partition: TopicPartition) async throws(LogError) -> Range<Offset>
@@ -121,6 +126,13 @@ extension EventLog {
     /// The default for backends without open transactions of other clients.
     package func heldBack(_ partition: TopicPartition, since moment: Timestamp)
         async throws(LogError) -> Range<Offset>?
+    {
+        nil
+    }
+
+    /// The default for backends without an index of keys.
+    package func records(of partition: TopicPartition, keyPrefix: String, max: Int)
+        async throws(LogError) -> [LogRecord]?
     {
         nil
     }

@@ -32,6 +32,26 @@ extension LogTable {
         return batch.record(at: 0)
     }
 
+    /// See `EventLog.records`.
+    func records(of partition: TopicPartition, keyPrefix: String, max: Int)
+        throws(LogError) -> [LogRecord]?
+    {
+        let statement = try statement(.keyed, partition, Int64(max) + 1)
+        defer { statement.reset() }
+        statement.bind(3, copying: keyPrefix)
+        var offsets: [Offset] = []
+        while try statement.step() { offsets.append(try offset(statement, of: partition, from: 0)) }
+        if offsets.count > max { return nil }
+        var records: [LogRecord] = []
+        for offset in offsets.sorted() {
+            guard let record = try readOne(Position(partition, offset)) else {
+                throw damage("the index of keys names the missing offset \(offset)", in: partition)
+            }
+            records.append(record)
+        }
+        return records
+    }
+
     /// Uses binary search, because append times do not decrease within a partition.
     func offset(of partition: TopicPartition, since moment: Timestamp)
         throws(LogError) -> Offset?

@@ -45,7 +45,7 @@ final class LogTable {
     enum Query: Int, CaseIterable {
         case insert, insertWithChecksum, checksum, insertMany, last, cut, saveCut, read, at,
             expired, delete, fresh, superseded,
-            tombstones
+            tombstones, keyed
 
         func text(_ topic: Topic) -> String {
             let place = "FROM records WHERE topic = '\(topic.name)' AND partition = ?1"
@@ -84,6 +84,10 @@ final class LogTable {
                 // the index, and would read all earlier records.
                 return "DELETE \(place) AND key = ?3 AND offset < ?2 "
                     + "AND topic IN ('members', 'snapshots')"
+            case .keyed:
+                // No text in UTF-8 has the byte FF. The last condition is that of the partial index.
+                return "SELECT offset \(place) AND key >= ?3 AND key < ?3 || x'FF' "
+                    + "AND topic IN ('members', 'snapshots') LIMIT ?2"
             case .tombstones:
                 return "DELETE \(place) AND value IS NULL AND key IS NOT NULL AND time < ?2"
             }

@@ -112,6 +112,14 @@ package final class SQLiteLog: EventLog {
         }
     }
 
+    package func records(of partition: TopicPartition, keyPrefix: String, max: Int)
+        async throws(LogError) -> [LogRecord]?
+    {
+        try await ask(partition) { table throws(LogError) in
+            try table.records(of: partition, keyPrefix: keyPrefix, max: max)
+        }
+    }
+
     package func range(of partition: TopicPartition) async throws(LogError) -> Range<Offset> {
         try await ask(partition) { table throws(LogError) in try table.range(of: partition) }
     }
