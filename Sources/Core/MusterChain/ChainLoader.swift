@@ -27,6 +27,9 @@ package struct ChainLoader<State: ClusterFold> {
     package var decoding = Decoding()
     /// Only the journal partition of this cluster is read; nil: all of them.
     package var cluster: ClusterID?
+    /// Whether the other clusters of that partition may be passed over. They are folded nevertheless if
+    /// snapshots are used and `cluster` has none, because it may then be new or misspelled.
+    package var leavesOutOtherClusters = false
     /// Told of every record read: how many so far, and how many there are in all.
     package var onProgress: ((UInt64, UInt64) -> Void)?
     /// Gets the records of the journal in order, before they are folded.
@@ -50,6 +53,8 @@ package struct ChainLoader<State: ClusterFold> {
     private func load(_ log: any EventLog, partitions count: Int32) async throws -> Projection {
         var projection = Projection()
         projection.reader.decoding = decoding
+        // What people need is made once, from the last state.
+        projection.reader.decoding.isForPeople = false
         let only = cluster.map { Partitioner.partition(of: $0, count: UInt32(count)) }
         let partitions = (0..<count).filter { $0 == only ?? $0 }
         var ranges = SortedMap<Int32, Range<Offset>>()
@@ -67,9 +72,25 @@ package struct ChainLoader<State: ClusterFold> {
             return try await load(log, partitions: Int32(header.partitions))
         }
         if projection.reader.header == nil { throw ProjectionError.empty(log: log.url) }
-        if usesSnapshots { try await readSnapshots(log, partitions, &projection) }
+        projection.only = leavesOutOtherClusters ? cluster : nil
+        if usesSnapshots { try await beginWithSnapshots(log, partitions, &projection) }
         try await readJournal(log, ranges, &projection)
+        if decoding.isForPeople { projection.reader.prepareForPeople() }
         return projection
+    }
+
+    private func beginWithSnapshots(
+        _ log: any EventLog, _ partitions: [Int32], _ projection: inout Projection
+    ) async throws {
+        var whole = projection
+        try await readSnapshots(log, partitions, &projection)
+        guard let only = projection.only, projection.reader.index(of: only) == nil else { return }
+        whole.only = nil
+        if projection.hasLeftOutClusters {
+            projection = whole
+            try await readSnapshots(log, partitions, &projection)
+        }
+        projection.only = nil
     }
 
     private func readJournal(
@@ -92,14 +113,15 @@ package struct ChainLoader<State: ClusterFold> {
             for cluster in projection.reader.clusters {
                 covered[cluster.partition] = max(covered[cluster.partition] ?? .zero, cluster.from)
             }
+            let (only, decoding) = (projection.only, projection.reader.decoding)
             // Other threads parse what comes next while this one folds.
             var parsing: [Task<ParsedBatch<State>, Never>] = []
             while !open.isEmpty || !parsing.isEmpty {
                 if !open.isEmpty, parsing.count < Self.parsingMax {
                     parsing += try await fetch(log, reader, &open).map { batch in
                         let start = covered[batch.partition.partition] ?? .zero
-                        return Task.detached { [decoding] in
-                            ParsedBatch(batch, from: start, decoding)
+                        return Task.detached {
+                            ParsedBatch(batch, from: start, only: only, decoding)
                         }
                     }
                     continue

@@ -28,6 +28,10 @@ package struct ChainProjection<State: ClusterFold> {
     package var snapshotCount = 0
     /// The records that checkpoints and snapshots name, but that the journal lacks at their offsets.
     package var misplacedRecords: [RecordTrace] = []
+    /// The one cluster that is folded; nil: all clusters of the partitions that are read.
+    package internal(set) var only: ClusterID?
+    /// Whether other clusters were passed over for that reason. They may be forgotten.
+    package internal(set) var hasLeftOutClusters = false
 
     package init() {}
 
@@ -40,7 +44,7 @@ package struct ChainProjection<State: ClusterFold> {
     }
 
     mutating func read(
-        _ batch: RecordBatch, parsed: [ParsedBatch<State>.Record?]?, _ observer: Observer
+        _ batch: RecordBatch, parsed: [ParsedRecord<State>?]?, _ observer: Observer
     ) throws {
         var position = Position(batch.partition, .zero)
         var outcome = Result<Void, any Error>.success(())
@@ -57,15 +61,25 @@ package struct ChainProjection<State: ClusterFold> {
             for index in batch.indices {
                 let view = batch[index]
                 position.offset = view.offset
-                _ = try reader.read(
-                    view.value, parsed: parsed?[index], at: view.offset,
-                    of: batch.partition.partition,
-                    observer: ofRecord)
+                if isLeftOut(view) {
+                    hasLeftOutClusters = true
+                } else {
+                    _ = try reader.read(
+                        view.value, parsed: parsed?[index], at: view.offset,
+                        of: batch.partition.partition, observer: ofRecord)
+                }
                 recordCount += 1
                 newest = max(newest ?? view.appended, view.appended)
                 try outcome.get()
             }
             reader.finish(batch)
         }
+    }
+
+    private func isLeftOut(_ record: RecordView) -> Bool {
+        guard let only, let value = record.value, let envelope = JournalEnvelope(of: value) else {
+            return false
+        }
+        return envelope.cluster != only
     }
 }

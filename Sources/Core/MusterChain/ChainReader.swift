@@ -160,8 +160,8 @@ package struct ChainReader<State: ClusterFold> {
     }
 
     /// The same for a record that may have been parsed already.
-    mutating func read(
-        _ value: UnsafeRawBufferPointer?, parsed: ParsedBatch<State>.Record?, at offset: Offset,
+    package mutating func read(
+        _ value: UnsafeRawBufferPointer?, parsed: ParsedRecord<State>?, at offset: Offset,
         of partition: Int32, observer: Observer
     ) throws(Failure) -> Reading {
         positions[partition] = offset.next
@@ -379,6 +379,12 @@ package struct ChainReader<State: ClusterFold> {
         if let known = last[partition], known.offset >= view.offset { return }
         let hash = view.value.map { SHA256.hash(of: $0) } ?? SHA256.hash(of: [])
         last[partition] = (view.offset, hash)
+    }
+
+    /// From here on, the states are kept as people need them. See `Decoding`.
+    mutating func prepareForPeople() {
+        decoding.isForPeople = true
+        for index in clusters.indices { clusters[index].fold.prepareForPeople() }
     }
 
     /// Says that everything of the partition below the offset was read, or need not be.

@@ -38,7 +38,7 @@ package protocol ClusterFold: SnapshotState {
     /// The nodes that a decision takes out of something, without an event that names them.
     func nodesLeaving(in decision: Decision) -> [NodeID]
 
-    /// Prepares a state that was read from a snapshot for the questions of people. See `Decoding`.
+    /// Prepares a state that was loaded for the questions of people. See `Decoding`.
     mutating func prepareForPeople()
 }
 

@@ -2,37 +2,25 @@ internal import MusterFormat
 internal import MusterLog
 internal import MusterValues
 
-/// Records of the journal, with the part of their reading that needs no state. That is most of it, and
-/// any thread can do it.
+/// Records of the journal, parsed as far as they are needed.
 struct ParsedBatch<State: ClusterFold>: Sendable {
     let records: RecordBatch
     /// Nil for a record that `ChainReader` has to look at itself.
-    private(set) var parsed: [Record?] = []
+    let parsed: [ParsedRecord<State>?]
 
-    /// A readable record. Only the chain shows whether it counts.
-    struct Record: Sendable {
-        let envelope: JournalEnvelope
-        let hash: Hash
-        let decisions: [State.Decision]
-    }
-
-    /// - Parameter start: earlier records are left out, because snapshots contain most of them.
-    init(_ records: RecordBatch, from start: Offset, _ decoding: Decoding) {
+    /// - Parameters:
+    ///   - start: earlier records are left out, because snapshots contain most of them.
+    ///   - only: the records of other clusters are left out; nil: none.
+    init(_ records: RecordBatch, from start: Offset, only: ClusterID?, _ decoding: Decoding) {
         self.records = records
         let json = JSONReader()
-        parsed.reserveCapacity(records.count)
-        for index in records.indices {
+        parsed = records.indices.map { index in
             let view = records[index]
-            // `ChainReader` meets the error again if the record counts.
             guard view.offset >= start, let value = view.value,
                 let envelope = JournalEnvelope(of: value),
-                let decisions = try? State.decisions(in: value, envelope, json, decoding)
-            else {
-                parsed.append(nil)
-                continue
-            }
-            parsed.append(
-                Record(envelope: envelope, hash: SHA256.hash(of: value), decisions: decisions))
+                envelope.cluster == only ?? envelope.cluster
+            else { return nil }
+            return ParsedRecord(value, envelope, json, decoding)
         }
     }
 }

@@ -8,7 +8,7 @@ package import MusterValues
 /// pauses, which limits the memory.
 package struct TimelineReader {
     /// Consecutive records of one partition with no record of another partition between them.
-    package struct Run {
+    package struct Run: Sendable {
         package let batch: RecordBatch
         package let indices: Range<Int>
         package var partition: TopicPartition { batch.partition }
@@ -43,7 +43,7 @@ package struct TimelineReader {
     /// - Parameter spans: what is read of each partition; empty ranges are nothing.
     package static func read(
         _ log: any EventLog, _ spans: some Sequence<(key: TopicPartition, value: Range<Offset>)>,
-        _ body: (Run) throws -> Void
+        _ body: (Run) async throws -> Void
     ) async throws {
         let tracks = spans.filter { !$0.value.isEmpty }
             .sorted { isBefore($0.key, $1.key) }
@@ -52,7 +52,7 @@ package struct TimelineReader {
             }
         try await log.withReader(for: .history) { reader in
             var timeline = TimelineReader(log: log, reader: reader, tracks: tracks)
-            while let run = try await timeline.next() { try body(run) }
+            while let run = try await timeline.next() { try await body(run) }
         }
     }
 

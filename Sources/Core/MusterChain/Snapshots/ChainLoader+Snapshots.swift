@@ -12,10 +12,8 @@ extension ChainLoader {
     func readSnapshots(
         _ log: any EventLog, _ partitions: [Int32], _ projection: inout Projection
     ) async throws {
-        var found = Found()
-        for partition in partitions {
-            try await read(TopicPartition(.snapshots, partition), log, into: &found)
-        }
+        var found = StoredSnapshots<State>(projection.only.map { .only($0) } ?? .all)
+        for partition in partitions { try await found.read(partition, of: log) }
         var snapshots = SortedMap<Int32, [Snapshot]>()
         for cluster in found.snapshots.keys.sorted() {
             guard let snapshot = found.snapshots[cluster],
@@ -28,6 +26,13 @@ extension ChainLoader {
             snapshots.update(partition) {
                 forgotten[partition] = UnchangedSnapshots.advance(&$0, by: checkpoint)
             }
+        }
+        if let only = projection.only {
+            // The digests have been compared, and nothing else needs the heads of the other clusters.
+            projection.hasLeftOutClusters = found.snapshots.keys.contains { $0 != only }
+            found.snapshots = found.snapshots.filter { $0.key == only }
+            snapshots.updateAll { $0.removeAll { $0.state.id != only } }
+            forgotten.updateAll { $0.removeAll { $0.state.id != only } }
         }
         var journals = SortedMap<Int32, KnownJournal>()
         for partition in partitions {
@@ -81,96 +86,18 @@ extension ChainLoader {
 
     /// The newest checkpoint of each partition that has one, in order.
     package func checkpoints(of log: any EventLog) async throws -> [Checkpoint] {
-        var found = Found()
+        var found = StoredSnapshots<State>(.none)
         for partition in 0..<(try await log.partitionCounts()[.snapshots] ?? 0) {
-            try await read(TopicPartition(.snapshots, partition), log, into: &found)
+            try await found.read(partition, of: log)
         }
         return found.checkpoints.values
     }
-
-    /// What lies in the snapshots topic, the newest of each key; damaged ones and those of another
-    /// fold are left out.
-    struct Found {
-        /// There may be many, in no order: sorted once they are all known.
-        var snapshots: [ClusterID: Snapshot] = [:]
-        var checkpoints = SortedMap<Int32, Checkpoint>()
-        /// When each checkpoint was written.
-        var checkpointTimes = SortedMap<Int32, Timestamp>()
-
-        /// The records of the journal that the checkpoints and snapshots name.
-        func traces(_ reader: ChainReader<State>) -> [RecordTrace] {
-            var traces: [RecordTrace] = []
-            for (partition, checkpoint) in checkpoints {
-                let time = checkpointTimes[partition] ?? .zero
-                for (place, mark) in checkpoint.marks where place.topic == .journal {
-                    traces.append(RecordTrace(partition: place.partition, mark: mark, at: time))
-                }
-            }
-            for (cluster, snapshot) in snapshots {
-                guard let head = snapshot.head, let partition = reader.partition(of: cluster)
-                else { continue }
-                traces.append(RecordTrace(partition: partition, mark: head, at: snapshot.state.at))
-            }
-            return traces
-        }
-    }
-
-    private func read(
-        _ partition: TopicPartition, _ log: any EventLog, into found: inout Found
-    ) async throws {
-        // Until the topic is compacted, it has many versions of a key, and snapshots are large.
-        var versions: [[UInt8]?: [LogRecord]] = [:]
-        // What is missing is folded from the journal.
-        _ = try await log.eachRecord(of: partition) { batch, index in
-            let isCheckpoint = batch[index].key?.starts(with: Self.checkpointPrefix) == true
-            let record = batch.record(at: index, withHeaders: isCheckpoint)
-            if versions[record.key]?.count == Self.versionsMax {
-                versions[record.key]?.removeFirst()
-            }
-            versions[record.key, default: []].append(record)
-        }
-        let json = JSONReader()
-        for key in Array(versions.keys) {
-            _ = versions.removeValue(forKey: key)?.last { Self.take($0, json, &found) }
-        }
-    }
-
-    /// So many versions of a key are tried, the newest first.
-    private static var versionsMax: Int { 4 }
-
-    private static var checkpointPrefix: String.UTF8View { "p/".utf8 }
 
     /// The checkpoint that a record of the topic snapshots holds; nil for anything else.
     package static func checkpoint(
         in batch: RecordBatch, _ index: Int, _ json: JSONReader
     ) -> Checkpoint? {
-        guard batch[index].key?.starts(with: checkpointPrefix) == true else { return nil }
-        return checkpoint(in: batch.record(at: index), json)
-    }
-
-    private static func checkpoint(in record: LogRecord, _ json: JSONReader) -> Checkpoint? {
-        let checkpoint = record.value?.withUnsafeBytes {
-            // If a checkpoint cannot be read, an older one is used. This costs time only.
-            try? Checkpoint($0, headers: record.headers, reader: json)
-        }
-        return checkpoint?.foldVersion == Projection.foldVersion ? checkpoint : nil
-    }
-
-    /// - Returns: whether the record has a usable checkpoint or snapshot.
-    private static func take(_ record: LogRecord, _ json: JSONReader, _ found: inout Found) -> Bool
-    {
-        if record.key?.starts(with: checkpointPrefix) == true {
-            guard let checkpoint = checkpoint(in: record, json) else { return false }
-            found.checkpoints[checkpoint.partition] = checkpoint
-            found.checkpointTimes[checkpoint.partition] = record.appended
-            return true
-        }
-        // The same applies to a snapshot: its cluster is folded from the journal.
-        guard let snapshot = record.value.flatMap({ Snapshot(stored: $0, json) }),
-            snapshot.foldVersion == Projection.foldVersion, snapshot.state.isConsistent
-        else { return false }
-        found.snapshots[snapshot.state.id] = snapshot
-        return true
+        StoredSnapshots<State>.checkpoint(in: batch, index, json)
     }
 
     /// How many records are read over rather than leapt over.
@@ -227,15 +154,17 @@ extension ChainLoader {
         _ projection: inout Projection
     ) {
         let names = Set(snapshots.map(\.state.id))
-        let isComplete = checkpoint.clusters.allSatisfy { names.contains($0) }
+        let isComplete = checkpoint.clusters.allSatisfy {
+            names.contains($0) || $0 != projection.only ?? $0
+        }
         guard isComplete else { return }
         // A later snapshot may contain records that the journal has lost since. Reading the others
         // again changes nothing.
         let journal = TopicPartition(.journal, checkpoint.partition)
         let known = checkpoint.marks[journal]?.offset.next ?? end
-        var lowest = checkpoint.journalFloor
-        for var snapshot in snapshots {
-            if decoding.isForPeople { snapshot.state.prepareForPeople() }
+        // A cluster without a snapshot may have records from the floor on.
+        var lowest = projection.only == nil ? checkpoint.journalFloor : end
+        for snapshot in snapshots {
             guard let head = snapshot.headOffset else { continue }
             let from = min(snapshot.journalOffset, max(known, head.next))
             projection.reader.take(snapshot.state, headOffset: head, from: from)
@@ -248,7 +177,7 @@ extension ChainLoader {
 
 extension StateSnapshot {
     /// The last journal record in the state.
-    fileprivate var head: RecordMark? {
+    var head: RecordMark? {
         headOffset.map { RecordMark(offset: $0, hash: state.head.hash) }
     }
 }

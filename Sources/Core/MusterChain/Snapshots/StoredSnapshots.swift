@@ -1,0 +1,126 @@
+internal import MusterFormat
+internal import MusterLog
+internal import MusterValues
+
+/// What lies in the topic `snapshots`: the newest record of each key. Damaged ones and those of another
+/// fold are left out.
+struct StoredSnapshots<State: ClusterFold> {
+    typealias Snapshot = StateSnapshot<State>
+
+    /// Whose states are read. That is nearly all of the work.
+    enum Choice {
+        case all
+        /// The snapshots of the other clusters have only their names, heads and offsets.
+        case only(ClusterID)
+        case none
+    }
+
+    /// There may be many, in no order: sorted once they are all known.
+    var snapshots: [ClusterID: Snapshot] = [:]
+    private(set) var checkpoints = SortedMap<Int32, Checkpoint>()
+    /// When each checkpoint was written.
+    private var checkpointTimes = SortedMap<Int32, Timestamp>()
+    private let choice: Choice
+    /// The key of the one cluster whose state is read; nil for the other choices.
+    private var onlyKey: [UInt8]?
+
+    /// So many versions of a key are tried, the newest first.
+    private static var versionsMax: Int { 4 }
+    private static var checkpointPrefix: String.UTF8View { "p/".utf8 }
+
+    init(_ choice: Choice) {
+        self.choice = choice
+        if case .only(let cluster) = choice { onlyKey = Snapshot.key(of: cluster) }
+    }
+
+    /// Adds the records of a partition.
+    mutating func read(_ partition: Int32, of log: any EventLog) async throws {
+        // Until the topic is compacted, it has many versions of a key, and snapshots are large.
+        var versions: [[UInt8]?: [LogRecord]] = [:]
+        // What is missing is folded from the journal.
+        _ = try await log.eachRecord(of: TopicPartition(.snapshots, partition)) { batch, index in
+            guard let record = neededPart(of: batch, index) else { return }
+            if versions[record.key]?.count == Self.versionsMax {
+                versions[record.key]?.removeFirst()
+            }
+            versions[record.key, default: []].append(record)
+        }
+        let json = JSONReader()
+        for key in Array(versions.keys) {
+            _ = versions.removeValue(forKey: key)?.last { take($0, json) }
+        }
+    }
+
+    /// The records of the journal that the checkpoints and snapshots name.
+    func traces(_ reader: ChainReader<State>) -> [RecordTrace] {
+        var traces: [RecordTrace] = []
+        for (partition, checkpoint) in checkpoints {
+            let time = checkpointTimes[partition] ?? .zero
+            for (place, mark) in checkpoint.marks where place.topic == .journal {
+                traces.append(RecordTrace(partition: place.partition, mark: mark, at: time))
+            }
+        }
+        for (cluster, snapshot) in snapshots {
+            guard let head = snapshot.head, let partition = reader.partition(of: cluster) else {
+                continue
+            }
+            traces.append(RecordTrace(partition: partition, mark: head, at: snapshot.state.at))
+        }
+        return traces
+    }
+
+    /// The checkpoint that a record holds; nil for anything else.
+    static func checkpoint(in batch: RecordBatch, _ index: Int, _ json: JSONReader) -> Checkpoint? {
+        guard batch[index].key?.starts(with: checkpointPrefix) == true else { return nil }
+        return checkpoint(in: batch.record(at: index), json)
+    }
+
+    private static func checkpoint(in record: LogRecord, _ json: JSONReader) -> Checkpoint? {
+        let checkpoint = record.value?.withUnsafeBytes {
+            // If a checkpoint cannot be read, an older one is used. This costs time only.
+            try? Checkpoint($0, headers: record.headers, reader: json)
+        }
+        return checkpoint?.foldVersion == Checkpoint.foldVersionOfProgram ? checkpoint : nil
+    }
+
+    /// A copy of as much of a record as the choice needs; nil if it needs nothing.
+    private func neededPart(of batch: RecordBatch, _ index: Int) -> LogRecord? {
+        let view = batch[index]
+        if view.key?.starts(with: Self.checkpointPrefix) == true { return batch.record(at: index) }
+        if case .none = choice { return nil }
+        let key = view.key.map { [UInt8]($0) }
+        if needsState(key) { return batch.record(at: index, withHeaders: false) }
+        return LogRecord(
+            position: Position(batch.partition, view.offset), appended: view.appended, key: key,
+            headers: [], value: view.value.flatMap(SnapshotOutline.json))
+    }
+
+    private func needsState(_ key: [UInt8]?) -> Bool { onlyKey == nil || key == onlyKey }
+
+    /// - Returns: whether the record has a usable checkpoint or snapshot.
+    private mutating func take(_ record: LogRecord, _ json: JSONReader) -> Bool {
+        if record.key?.starts(with: Self.checkpointPrefix) == true {
+            guard let checkpoint = Self.checkpoint(in: record, json) else { return false }
+            checkpoints[checkpoint.partition] = checkpoint
+            checkpointTimes[checkpoint.partition] = record.appended
+            return true
+        }
+        // The same applies to a snapshot: its cluster is folded from the journal.
+        guard let snapshot = snapshot(in: record, json),
+            snapshot.foldVersion == Checkpoint.foldVersionOfProgram
+        else { return false }
+        snapshots[snapshot.state.id] = snapshot
+        return true
+    }
+
+    private func snapshot(in record: LogRecord, _ json: JSONReader) -> Snapshot? {
+        guard let value = record.value else { return nil }
+        if needsState(record.key) {
+            return Snapshot(stored: value, json).flatMap { $0.state.isConsistent ? $0 : nil }
+        }
+        // Under a wrong key, an outline must not pass for the state that is wanted.
+        return Snapshot(outline: value, json).flatMap {
+            Snapshot.key(of: $0.state.id) == onlyKey ? nil : $0
+        }
+    }
+}
