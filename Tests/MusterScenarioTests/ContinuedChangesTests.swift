@@ -84,7 +84,7 @@ struct ContinuedChangesTests {
             var states: [ClusterState] = []
             var loader = ProjectionLoader()
             loader.usesSnapshots = false
-            loader.onAccepted = { _, state in states.append(state) }
+            loader.onAccepted = { _, cluster in states.append(cluster.described) }
             _ = try await loader.load(log)
             await log.close()
             return states

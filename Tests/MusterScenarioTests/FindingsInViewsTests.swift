@@ -161,7 +161,7 @@ import Testing
     @Test func `the count of working nodes omits removed ones, and needs a manager`() throws {
         let state = try snapshot(after: Self.four + "request remove n4\nwait 20s").state
         func label(_ problems: [Problem]) -> ResultValue? {
-            ClusterHealth(state: state, problems: problems, isUnknown: false)
+            ClusterHealth(ClusterView(AnyCluster(state)), problems: problems, isUnknown: false)
                 .resultValue?["workingLabel"]
         }
         #expect(state.nodes[n4]?.liveness == .up && label([]) == .text("3 of 3"))

@@ -10,7 +10,7 @@ package import MusterWire
 /// contains, and describes the differences.
 package struct DecisionCheck {
     /// In the form that views read.
-    let decision: Decision
+    private let decision: Decision
     private let recorded: AnyDecision
     private let state: AnyCluster
     private let position: Position
@@ -23,12 +23,16 @@ package struct DecisionCheck {
     package init(
         _ recorded: AnyDecision, on state: AnyCluster, at position: Position, _ inputs: InputReader
     ) {
-        self.recorded = recorded
+        self.init(RecordedDecision(recorded, inputs), on: state, at: position)
+    }
+
+    init(_ recorded: RecordedDecision, on state: AnyCluster, at position: Position) {
+        self.recorded = recorded.decision
         decision = recorded.described
         self.state = state
         self.position = position
         checkOrder()
-        if let input = input(inputs) { decide(input) }
+        if let input = input(recorded.input) { decide(input) }
     }
 
     private mutating func find(
@@ -66,7 +70,7 @@ package struct DecisionCheck {
     }
 
     /// The input to decide again; nil if there is none.
-    private mutating func input(_ inputs: InputReader) -> Input? {
+    private mutating func input(_ parsed: Result<Input?, JSONReadError>?) -> Input? {
         switch decision.cause {
         case .timer(let subject):
             return Input(cluster: state.id, source: .manager, content: .wake(subject))
@@ -76,10 +80,9 @@ package struct DecisionCheck {
             }
             if !isRefusal { find("it is about the manager itself and decides something") }
             return nil
-        case .input(let position, let appended, let event):
+        case .input(_, let appended, _):
             do {
-                let incoming = try inputs.read(position.partition.topic, causeEvent: event)
-                guard var input = incoming.input(at: position, appended: appended) else {
+                guard var input = try parsed?.get() else {
                     find("it answers what is only heard, never decided")
                     return nil
                 }
@@ -151,11 +154,12 @@ package struct DecisionCheck {
             let again = state.decisionOfList(
                 on: input, given: known.evidence, at: decision.at, allowsShortDelay: true)
         else { return nil }
-        let events = again.described.events
+        var events: [Event] { again.described.events }
         if let digest = known.digest, digest != input.digest { return (events, false) }
         switch (recorded.content, again.content) {
         case (.list(let first), .list(let second)):
-            return (events, first.events == second.events && first.statement == second.statement)
+            let isSame = first.events == second.events && first.statement == second.statement
+            return (isSame ? decision.events : events, isSame)
         case (.single, .single): return (events, events == decision.events)
         case (.list, .single): return (events, false)
         // A record of 0.46.0 has values that mean nothing to a list, so only its outcome is compared.

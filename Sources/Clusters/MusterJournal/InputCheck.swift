@@ -114,9 +114,12 @@ struct InputCheck {
 
     /// Called before the next decision of a cluster is applied.
     ///
-    /// - Parameter moment: when its record was appended.
+    /// - Parameters:
+    ///   - moment: when its record was appended.
+    ///   - answered: the inputs that have a decision in that record.
     mutating func settle(
-        before decision: Decision, on state: AnyCluster, at moment: Timestamp
+        before decision: Decision, on state: AnyCluster, at moment: Timestamp,
+        answered: Set<Position>
     ) {
         var cause: Position?
         var answer: Answer?
@@ -150,8 +153,9 @@ struct InputCheck {
         for partition in queue.keys {
             let isOver = queue.update(partition) { waiting in
                 settle(
-                    &waiting, before: decision, on: state, at: moment, cause: cause, answer,
+                    &waiting, before: decision, on: state, cause: cause, answer,
                     covered: covered[partition] ?? .zero)
+                markSilent(&waiting, on: state, at: moment, answered: answered)
                 return waiting.inputs.isEmpty
             }
             if isOver ?? false { queue[partition] = nil }
@@ -166,10 +170,10 @@ struct InputCheck {
         awaited = awaited.filter { $0.value.cluster != state.id }
     }
 
-    /// Removes the inputs that the decision covers, and marks those that lead to no decision now.
+    /// Removes the inputs that the decision covers.
     private mutating func settle(
         _ queue: inout Queue, before decision: Decision, on state: AnyCluster,
-        at moment: Timestamp, cause: Position?, _ answer: Answer?, covered: Offset
+        cause: Position?, _ answer: Answer?, covered: Offset
     ) {
         var taken = 0
         while taken < queue.inputs.count, queue.inputs[taken].position.offset < covered {
@@ -188,7 +192,16 @@ struct InputCheck {
         }
         queue.inputs.removeFirst(taken)
         queue.silent = max(0, queue.silent - taken)
-        while queue.silent < queue.inputs.count {
+    }
+
+    /// Marks the first inputs that lead to no decision now. An input whose decision follows in the same record
+    /// needs no such excuse, and the later inputs were considered after it.
+    private func markSilent(
+        _ queue: inout Queue, on state: AnyCluster, at moment: Timestamp, answered: Set<Position>
+    ) {
+        while queue.silent < queue.inputs.count,
+            !answered.contains(queue.inputs[queue.silent].position)
+        {
             var next = queue.inputs[queue.silent]
             guard next.appended <= moment, let input = next.input, !input.content.restsOnEvidence,
                 decide(input, next, on: state).events.isEmpty

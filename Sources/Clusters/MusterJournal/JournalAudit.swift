@@ -37,7 +37,7 @@ package struct JournalAudit {
     package var partitions: Set<Int32>?
     /// Nil if the input topics are not checked.
     private var inputs: InputCheck?
-    private let messages = InputReader()
+    private let parser = AuditParser()
     private var trails: [ClusterID: ChainTrail] = [:]
     private var expectations: [ClusterID: [SequenceNumber: Hash]] = [:]
     private var misplaced: Set<ClusterID> = []
@@ -49,7 +49,7 @@ package struct JournalAudit {
 
     /// - Parameter expectations: records that must be in the chains.
     package init(expectations: [Expectation] = []) {
-        (reader.decoding.withEvents, reader.decoding.isForPeople) = (true, false)
+        reader.decoding = AuditParser.decoding
         for each in expectations {
             self.expectations[each.cluster, default: [:]][each.head.sequence] = each.head.hash
         }
@@ -76,23 +76,23 @@ package struct JournalAudit {
 
     /// The next record of an input topic.
     package mutating func ingest(_ batch: RecordBatch, _ index: Int) {
-        if inputs == nil { return }
-        let view = batch[index]
-        let position = Position(batch.partition, view.offset)
-        // Unreadable inputs are in quarantine and lead to no decision.
-        guard let incoming = try? messages.read(batch, index),
-            let input = incoming.input(at: position, appended: view.appended)
-        else {
+        if inputs != nil { ingest(batch[index], parser.input(batch, index), of: batch.partition) }
+    }
+
+    /// The same for a record that is parsed already.
+    mutating func ingest(
+        _ view: RecordView, _ parsed: AuditParser.TopicInput?, of partition: TopicPartition
+    ) {
+        guard let parsed else {
             inputs?.offerUnreadable()
             return
         }
-        let event = view.value.map { incoming.event.structuredForm(value: $0) } ?? []
-        let passed = reader.index(of: input.cluster).flatMap {
-            reader.clusters[$0].fold.next[position.partition]
+        let passed = reader.index(of: parsed.input.cluster).flatMap {
+            reader.clusters[$0].fold.next[partition]
         }
         inputs?.offer(
-            input, event: event, at: position, appended: view.appended,
-            isPassed: passed.map { position.offset < $0 } ?? false)
+            parsed.input, event: parsed.event, at: Position(partition, view.offset),
+            appended: view.appended, isPassed: passed.map { view.offset < $0 } ?? false)
     }
 
     private func head(of cluster: ClusterID) -> Head? {
@@ -101,6 +101,11 @@ package struct JournalAudit {
 
     /// The next record of a journal partition.
     package mutating func read(_ view: RecordView, of partition: Int32) {
+        read(view, parser.decisions(view), of: partition)
+    }
+
+    /// The same for a record that is parsed already.
+    mutating func read(_ view: RecordView, _ parsed: AuditParser.Decisions?, of partition: Int32) {
         recordCount += 1
         let position = Position(TopicPartition(.journal, partition), view.offset)
         guard let value = view.value else { return void(.noRecord, position) }
@@ -115,15 +120,20 @@ package struct JournalAudit {
         do {
             var inputs = self.inputs
             self.inputs = nil
-            let messages = messages
+            let answered = Set(parsed?.all.compactMap(\.inputPosition) ?? [])
             var observer = JournalReader.Observer()
-            observer.before = { cluster, decision in
-                let check = DecisionCheck(decision, on: cluster, at: position, messages)
-                problems.append(check.findings)
-                inputs?.settle(before: check.decision, on: cluster, at: view.appended)
+            observer.before = { cluster, _ in
+                guard let recorded = parsed?.all[problems.count] else {
+                    preconditionFailure("the reader has accepted a record that cannot be parsed")
+                }
+                problems.append(DecisionCheck(recorded, on: cluster, at: position).findings)
+                inputs?.settle(
+                    before: recorded.described, on: cluster, at: view.appended, answered: answered)
             }
             let reading = Result { () throws(JournalFailure) in
-                try reader.read(view.value, at: view.offset, of: partition, observer: observer)
+                try reader.read(
+                    view.value, parsed: parsed?.record, at: view.offset, of: partition,
+                    observer: observer)
             }
             self.inputs = inputs
             switch try reading.get() {

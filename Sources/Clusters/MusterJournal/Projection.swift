@@ -1,5 +1,5 @@
 package import MusterChain
-package import MusterLog
+import MusterLog
 package import MusterModel
 
 // The journal of a log with both kinds of cluster, as commands and views read it.
@@ -23,35 +23,24 @@ extension Projection {
     /// The clusters in the order of their names.
     package var clusters: [ClusterState] { reader.sorted.map(\.state) }
 
-    /// Reads the next records of a journal partition.
-    ///
-    /// - Parameters:
-    ///   - judge: gets each accepted decision before it is applied, and the state that it extends.
-    ///   - onAccepted: gets each accepted decision, with the state after it.
-    package mutating func read(
-        _ batch: RecordBatch, judge: ((ClusterState, Decision) -> Void)? = nil,
-        onAccepted: ((HistoryEntry, ClusterState) throws -> Void)?
-    ) throws {
-        let before: ProjectionLoader.DecisionObserver? = judge.map { judge in
-            { state, decision, _ in judge(state, decision) }
-        }
-        try read(batch, observer: Observer(before, onAccepted))
-    }
+    /// Gets a state, the accepted decision that extends it, and the offset of that decision's record.
+    package typealias Preview = (AnyCluster, AnyDecision, Offset) -> Void
+    /// Gets an accepted decision, with the state after it.
+    package typealias Review = (HistoryEntry, AnyCluster) throws -> Void
 }
 
 extension Projection.Observer {
-    init(
-        _ before: ProjectionLoader.DecisionObserver?,
-        _ after: ((HistoryEntry, ClusterState) throws -> Void)?
-    ) {
+    /// Keeping a state is expensive, because the next decision then has to copy it. So is `described` for
+    /// a list, which looks at all nodes.
+    package init(before: Projection.Preview? = nil, after: Projection.Review?) {
         self.init()
-        if let before { self.before = { before($0.described, $1.described, $2.offset) } }
+        if let before { self.before = { before($0, $1, $2.offset) } }
         guard let after else { return }
         self.after = { applied, cluster, position in
             let entry = HistoryEntry(
                 cluster: cluster.id, sequence: applied.head.sequence, hash: applied.head.hash,
                 decision: applied.decision.described, position: position, left: applied.left)
-            try after(entry, cluster.described)
+            try after(entry, cluster)
         }
     }
 }

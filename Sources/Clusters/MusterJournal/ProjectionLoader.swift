@@ -11,16 +11,17 @@ package struct ProjectionLoader {
     package var withEvents = false
     /// Only the journal partition of this cluster is read; nil: all of them.
     package var cluster: ClusterID?
+    /// Whether the other clusters of that partition may be passed over.
+    package var leavesOutOtherClusters = true
+    /// Whether the description of each list is made at the end, and kept up to date from there. Otherwise each
+    /// question for the `ClusterState` of a list makes a new one.
+    package var describesLists = true
     /// Told of every record read: how many so far, and how many there are in all.
     package var onProgress: ((UInt64, UInt64) -> Void)?
     /// Gets the records of the journal in order, before they are folded.
     package var onRead: (@Sendable (RecordBatch) async throws -> Void)?
-    /// Gets a state, the accepted decision that extends it, and the offset of that decision's record.
-    package typealias DecisionObserver = (ClusterState, Decision, Offset) -> Void
-    package var beforeApplying: DecisionObserver?
-    /// Told of every accepted decision, with the state after it. Keeping that state is expensive,
-    /// because the next decision then has to copy it.
-    package var onAccepted: ((HistoryEntry, ClusterState) throws -> Void)?
+    package var beforeApplying: Projection.Preview?
+    package var onAccepted: Projection.Review?
 
     package init() {}
 
@@ -29,8 +30,9 @@ package struct ProjectionLoader {
         var loader = ChainLoader<AnyCluster>()
         (loader.usesSnapshots, loader.cluster) = (usesSnapshots, cluster)
         (loader.onProgress, loader.onRead) = (onProgress, onRead)
-        loader.decoding.withEvents = withEvents
-        loader.observer = Projection.Observer(beforeApplying, onAccepted)
+        loader.leavesOutOtherClusters = leavesOutOtherClusters
+        (loader.decoding.withEvents, loader.decoding.isForPeople) = (withEvents, describesLists)
+        loader.observer = Projection.Observer(before: beforeApplying, after: onAccepted)
         return try await loader.load(log)
     }
 

@@ -15,7 +15,7 @@ extension APICall {
             if let number = following, await log.hasDecision(number, of: cluster) {
                 next = .init("from", "\(number)")
             }
-            let (code, results) = try await log.results(of: input, by: program)
+            let (code, results) = try await log.results(of: input, rows: page.window, by: program)
             var value = ResultValue.array(results)
             let command = program.command(at: [input.command])
             if let layout = command?.layout, let only = results.first {
@@ -43,21 +43,15 @@ extension APICall {
             .with("Content-Disposition", "attachment; filename=\"\(command.name).csv\"")
     }
 
-    /// Returns the result with only the rows of the requested page.
+    /// Returns the result without the row after the page.
     private func part(
         of value: ResultValue, _ rows: ResultPath, _ next: inout HTTPRequest.Field?
     ) -> ResultValue {
-        guard case .object(let members) = value, page.count != nil || page.from > 0 else {
-            return value
+        guard let count = page.count else { return value }
+        return value.changingRows(at: rows) { rows in
+            if rows.count > count { next = .init("skip", "\(page.from + count)") }
+            return rows.prefix(count)
         }
-        let part = members.map { member in
-            guard [member.name] == rows.names else { return member }
-            let rest = member.value.elements.dropFirst(page.from)
-            let count = page.count ?? rest.count
-            if rest.count > count { next = .init("skip", "\(page.from + count)") }
-            return ResultValue.Member(name: member.name, value: .array(Array(rest.prefix(count))))
-        }
-        return .object(part)
     }
 
     private func link(to next: HTTPRequest.Field) -> String {

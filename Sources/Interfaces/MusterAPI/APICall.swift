@@ -10,6 +10,11 @@ package struct APICall: Hashable, Sendable {
     package struct Page: Hashable, Sendable {
         var from = 0
         var count: Int?
+
+        /// One more row shows whether there is a next page.
+        var window: RowWindow {
+            RowWindow(skip: from, count: count.map { min($0, .max - 1) + 1 } ?? .max)
+        }
     }
 
     package let input: CommandInput

@@ -76,7 +76,7 @@ final class DecisionFeed: Sendable {
     /// Restarts the feed after the records of the reader. Open streams end. Their clients reconnect
     /// and ask for the events that they missed.
     func begin(at reader: JournalReader) {
-        let heads = reader.clusters.map { ($0.state.id, $0.state.head) }
+        let heads = reader.clusters.map { ($0.fold.id, $0.fold.head) }
         let start = Start(
             mark: JournalMark(reader), heads: Dictionary(heads) { first, _ in first })
         wake { state in

@@ -141,9 +141,11 @@ package actor SharedLog {
 
     /// Calls a command, which uses this log instead of opening one.
     nonisolated func results(
-        of input: CommandInput, by program: Program
+        of input: CommandInput, rows: RowWindow = .all, by program: Program
     ) async throws -> (code: ExitCode, values: [ResultValue]) {
-        try await Self.$current.withValue(self) { try await program.results(of: input) }
+        try await Self.$current.withValue(self) {
+            try await program.results(of: input, rows: rows)
+        }
     }
 
     /// Whether a cluster has a decision with this number. If `cluster` is nil, the only cluster is
@@ -269,10 +271,10 @@ package actor SharedLog {
                     counts["\(event.kind)", default: 0] += 1
                 }
             }
-            for entry in entries.map(\.entry) {
+            for entry in entries {
                 evidence[entry.cluster]?.discardNodes(forgottenBy: entry.decision)
             }
-            feed.publish(entries.map(\.entry), inputs)
+            feed.publish(entries, inputs)
         }
         throw CancellationError()
     }

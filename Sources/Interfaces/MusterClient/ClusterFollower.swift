@@ -1,6 +1,7 @@
 internal import MusterJournal
 internal import MusterLog
 internal import MusterModel
+internal import MusterWire
 
 /// Follows the journal of one cluster. Used by one task at a time.
 final class ClusterFollower: MembershipFollower {
@@ -9,6 +10,10 @@ final class ClusterFollower: MembershipFollower {
     private let reader: any LogReader
     private let partition: TopicPartition
     private var projection: Projection
+    /// The nodes of the last membership.
+    private var nodes = SortedMap<NodeID, Membership.Node>()
+    /// The nodes that have changed since; nil: any may have.
+    private var changed: Set<NodeID>?
 
     /// Reads up to the current end of the journal.
     init(_ id: ClusterID, _ log: any EventLog, _ pool: ReaderPool) async throws {
@@ -34,7 +39,17 @@ final class ClusterFollower: MembershipFollower {
         projection.reader.state(of: id).flatMap { $0.head.sequence.value > 0 ? $0 : nil }
     }
 
-    var membership: Membership { Membership(state, id) }
+    var membership: Membership {
+        guard let state else { return Membership(nil, [], id) }
+        if changed == nil { nodes = SortedMap() }
+        var changes: [NodeID: Membership.Node?] = [:]
+        for name in changed.map(Array.init) ?? state.nodes.keys {
+            changes[name] = .some(MemberRecord(state, name).map { Membership.Node($0) })
+        }
+        nodes.apply(changes)
+        changed = []
+        return Membership(state, nodes.values, id)
+    }
 
     func readOn() async throws {
         do {
@@ -47,11 +62,12 @@ final class ClusterFollower: MembershipFollower {
     /// The new decisions; empty at the time limit, and while the log does not answer.
     func next(waitingUpTo limit: Duration) async throws -> [HistoryEntry] {
         var entries: [HistoryEntry] = []
+        let observer = Projection.Observer(before: noteChange) { [id] entry, _ in
+            if entry.cluster == id { entries.append(entry) }
+        }
         do {
             for batch in try await reader.next(max: 1024, waitingUpTo: limit) {
-                try projection.read(batch) { [id] entry, _ in
-                    if entry.cluster == id { entries.append(entry) }
-                }
+                try projection.read(batch, observer: observer)
             }
         } catch let error as LogError where error.isTransient {
             try await Task.sleep(for: min(limit, .milliseconds(200)))
@@ -59,6 +75,15 @@ final class ClusterFollower: MembershipFollower {
         try Task.checkCancellation()
         try check()
         return entries
+    }
+
+    private func noteChange(_ cluster: AnyCluster, _ decision: AnyDecision, _: Offset) {
+        guard cluster.id == id else { return }
+        if let names = cluster.nodesChanged(by: decision) {
+            changed?.formUnion(names)
+        } else {
+            changed = nil
+        }
     }
 
     /// Unreadable decisions are never skipped, because the state after them is unknown.

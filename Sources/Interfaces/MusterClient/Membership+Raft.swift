@@ -9,7 +9,7 @@ internal import MusterWire
 struct AnyNodeRecord: NodeRecord {
     let record: MemberRecord
 
-    var node: NodeID { record.node }
+    var shown: Membership.Node { Membership.Node(record) }
     var at: Timestamp { record.at }
     var sequence: SequenceNumber { record.sequence }
 
@@ -18,25 +18,26 @@ struct AnyNodeRecord: NodeRecord {
         Self(record: try MemberRecord(headers: stored.headers, value: stored.value, reader: events))
     }
 
-    static func membership(of records: [Self], in id: ClusterID) -> Membership {
-        Membership(records.map(\.record), id)
+    static func membership(of records: [Self], _ nodes: [Membership.Node], in id: ClusterID)
+        -> Membership
+    {
+        Membership(records.map(\.record), nodes, id)
     }
 }
 
 extension Membership {
-    init(_ state: ClusterState?, _ id: ClusterID) {
-        let records =
-            state.map { state in state.nodes.keys.compactMap { MemberRecord(state, $0) } } ?? []
+    /// - Parameter nodes: those of the state, by name.
+    init(_ state: ClusterState?, _ nodes: [Membership.Node], _ id: ClusterID) {
         let groups: [Membership.Group] =
             state?.groups.map { Membership.Group($0.key, $0.value) } ?? []
         self.init(
             of: id, sequence: state?.head.sequence, version: state?.membershipVersion,
-            nodes: records.map { Membership.Node($0) }, groups: groups,
+            nodes: nodes, groups: groups,
             isFrozen: state?.freeze != nil)
     }
 
     /// - Parameter members: the members view, by name.
-    fileprivate init(_ members: [MemberRecord], _ id: ClusterID) {
+    fileprivate init(_ members: [MemberRecord], _ nodes: [Membership.Node], _ id: ClusterID) {
         let all = members.flatMap { member in member.groups.map { (node: member.node, entry: $0) } }
         let groups: [Membership.Group] = Dictionary(grouping: all, by: \.entry.group).sorted {
             $0.key < $1.key
@@ -53,7 +54,7 @@ extension Membership {
         self.init(
             of: id, sequence: members.map(\.sequence).max(),
             version: members.compactMap(\.version).max(),
-            nodes: members.map { Membership.Node($0) }, groups: groups)
+            nodes: nodes, groups: groups)
     }
 }
 

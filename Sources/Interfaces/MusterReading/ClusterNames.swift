@@ -26,10 +26,18 @@ package struct ClusterNames {
 
     /// The clusters of a log; none before a manager has worked on it. A user with the right to
     /// publish events may have no right to read the journal.
-    package init(of log: any EventLog) async throws {
+    ///
+    /// - Parameter name: the only name that will be asked about. If its cluster exists, no other is read.
+    package init(of log: any EventLog, about name: ClusterID? = nil) async throws {
+        var loader = ProjectionLoader()
+        (loader.cluster, loader.describesLists) = (name, false)
         do {
-            let projection = try await ProjectionLoader().load(log)
-            self.init(known: projection.keptClusters.map(\.id))
+            var projection = try await loader.load(log)
+            if let name, projection.reader.fold(of: name)?.isKept != true {
+                loader.cluster = nil
+                projection = try await loader.load(log)
+            }
+            self.init(known: projection.keptFolds.map(\.id))
             for cluster in projection.reader.clusters.map(\.fold) where !cluster.isKindOpen {
                 kinds[cluster.id] = cluster.raft == nil ? .list : .raft
             }
@@ -48,7 +56,7 @@ package struct ClusterNames {
     package static func check(_ name: ClusterID, _ call: Invocation, _ log: any EventLog)
         async throws -> ClusterNames
     {
-        var names = try await ClusterNames(of: log)
+        var names = try await ClusterNames(of: log, about: name)
         try names.refuseOuterSpace(name)
         if let warning = names.warning(of: name) { call.output.note(warning) }
         return names
@@ -90,7 +98,10 @@ package struct ClusterNames {
 
 extension Projection {
     /// The clusters that are not forgotten, in the order of their names.
-    package var keptClusters: [ClusterState] {
-        reader.clusters.lazy.map(\.state).filter(\.isKept).sorted { $0.id < $1.id }
+    package var keptClusters: [ClusterState] { keptFolds.map(\.described) }
+
+    /// The same as the fold has them.
+    package var keptFolds: [AnyCluster] {
+        reader.clusters.lazy.map(\.fold).filter(\.isKept).sorted { $0.id < $1.id }
     }
 }

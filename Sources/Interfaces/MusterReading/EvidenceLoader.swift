@@ -43,7 +43,10 @@ package struct EvidenceLoader {
             found[state.id] = HeardMessages(of: state, since: begin)
             starts[state.id] = begin - state.reportLookBack
         }
-        for (message, heard) in try await messages(since: starts) {
+        // No fact is evidence in a list.
+        let topics: [Topic] =
+            states.allSatisfy(\.hasMemberList) ? [.heartbeats] : [.events, .heartbeats]
+        for (message, heard) in try await messages(since: starts, in: topics) {
             found[message.cluster]?.messages.append((message, heard))
         }
         var evidence = found.compactMapValues { $0.messages.isEmpty ? nil : $0.evidence(depth) }
@@ -56,14 +59,16 @@ package struct EvidenceLoader {
 
     /// The facts and heartbeats of some clusters, in the order of their times.
     private func messages(
-        since starts: [ClusterID: Timestamp]
+        since starts: [ClusterID: Timestamp], in topics: [Topic]
     ) async throws -> [(message: InputMessage, heard: Evidence.Heard)] {
         guard let moment = starts.values.min() else { return [] }
         var found: [(message: InputMessage, heard: Evidence.Heard)] = []
-        for topic in [Topic.events, .heartbeats] {
+        let only = starts.count == 1 ? starts.keys.first?.text : nil
+        for topic in topics {
             for number in try await log.partitions(of: topic) {
                 let place = TopicPartition(topic, number)
                 try await log.readInPlace(place, since: moment) { batch, index in
+                    if let only, !batch[index].mayContain(only) { return }
                     // Unreadable inputs are in quarantine and are ignored here.
                     let message =
                         inputs.signOfLife(batch, index) ?? (try? inputs.read(batch, index))?.message

@@ -4,7 +4,8 @@ package import MusterModel
 
 /// Keeps a projection up to date: reads the journal on from its end.
 package final class JournalFollower {
-    /// An accepted decision with the states before and after it.
+    /// An accepted decision with the states before and after it. Those of a list are excerpts, with the nodes
+    /// that the decision changes.
     @dynamicMemberLookup
     package struct Entry {
         package let entry: HistoryEntry
@@ -38,18 +39,43 @@ package final class JournalFollower {
     }
 
     /// The new decisions; empty if none arrived in time.
-    package func next(waitingUpTo limit: Duration) async throws -> [Entry] {
+    package func next(waitingUpTo limit: Duration) async throws -> [HistoryEntry] {
+        var entries: [HistoryEntry] = []
+        try await read(waitingUpTo: limit) { entry, _ in entries.append(entry) }
+        return entries
+    }
+
+    /// The same with their states.
+    package func nextWithStates(waitingUpTo limit: Duration) async throws -> [Entry] {
         var entries: [Entry] = []
-        for batch in try await batches(waitingUpTo: limit) {
-            var before: ClusterState?
-            try projection.read(batch) { state, _ in
-                // A cluster begins with its first decision.
-                before = state.head.sequence.value > 0 ? state : nil
-            } onAccepted: { entry, after in
-                entries.append(Entry(entry: entry, before: before, after: after))
-            }
+        var step: (decision: AnyDecision, before: ClusterState?)?
+        try await read(waitingUpTo: limit) { cluster, decision, _ in
+            // A cluster begins with its first decision.
+            step = (
+                decision, cluster.head.sequence.value > 0 ? cluster.excerpt(for: decision) : nil
+            )
+        } after: { entry, cluster in
+            guard let (decision, before) = step.take() else { return }
+            entries.append(
+                Entry(entry: entry, before: before, after: cluster.excerpt(for: decision)))
         }
         return entries
+    }
+
+    /// Passes on the new decisions; none if none arrived in time.
+    package func read(
+        waitingUpTo limit: Duration, after: @escaping Projection.Review
+    ) async throws {
+        try await read(waitingUpTo: limit, before: nil, after: after)
+    }
+
+    private func read(
+        waitingUpTo limit: Duration, before: Projection.Preview?,
+        after: @escaping Projection.Review
+    ) async throws {
+        for batch in try await batches(waitingUpTo: limit) {
+            try projection.read(batch, observer: Projection.Observer(before: before, after: after))
+        }
     }
 
     /// A server that restarts ends no wait, as little as a broker does.

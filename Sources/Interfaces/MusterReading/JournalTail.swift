@@ -22,7 +22,7 @@ package struct JournalTail {
     package func decisions(since moment: Timestamp) async throws -> [HistoryEntry]? {
         let reader = query.projection.reader
         var heads = Dictionary(
-            uniqueKeysWithValues: reader.clusters.map { ($0.state.id, $0.state.head) })
+            uniqueKeysWithValues: reader.clusters.map { ($0.fold.id, $0.fold.head) })
         var entries: [HistoryEntry] = []
         for (number, end) in reader.positions {
             let partition = TopicPartition(.journal, number)

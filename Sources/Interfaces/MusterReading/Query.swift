@@ -55,28 +55,38 @@ package struct Query {
         self.keptEvidence = keptEvidence
         self.asked = asked ?? Timestamp(milliseconds: context.now())
         // Both need a look at every cluster that the log has ever had.
-        hasSeveralClusters = projection.reader.clusters.count { $0.state.isKept } > 1
+        hasSeveralClusters =
+            projection.hasLeftOutClusters || projection.reader.clusters.count { $0.fold.isKept } > 1
         newest = projection.reader.clusters.reduce(projection.newest) { newest, cluster in
-            max(newest ?? cluster.state.at, cluster.state.at)
+            max(newest ?? cluster.fold.at, cluster.fold.at)
         }
     }
 
     /// The requested cluster, or all clusters in the order of their names.
-    package func clusters() throws -> [ClusterState] {
-        guard let name = scope.cluster else { return projection.keptClusters }
+    package func clusters() throws -> [ClusterState] { try folds().map(\.described) }
+
+    /// The same as the fold has them, which needs no description of a list.
+    package func folds() throws -> [AnyCluster] {
+        guard let name = scope.cluster else { return projection.keptFolds }
         // A cluster that was removed still has a history.
-        guard let found = decided(name) else { throw Self.unknown(name) }
+        guard let found = decidedFold(name) else { throw Self.unknown(name) }
         return [found]
     }
 
     /// The state of a cluster; nil if it has no decision.
-    package func decided(_ name: ClusterID) -> ClusterState? {
-        projection.reader.state(of: name).flatMap { $0.head.sequence.value > 0 ? $0 : nil }
+    package func decided(_ name: ClusterID) -> ClusterState? { decidedFold(name)?.described }
+
+    /// The same as the fold has it.
+    package func decidedFold(_ name: ClusterID) -> AnyCluster? {
+        projection.reader.fold(of: name).flatMap { $0.head.sequence.value > 0 ? $0 : nil }
     }
 
     /// The requested cluster, or the only one.
-    package func cluster() throws -> ClusterState {
-        let found = try clusters()
+    package func cluster() throws -> ClusterState { try fold().described }
+
+    /// The same as the fold has it.
+    package func fold() throws -> AnyCluster {
+        let found = try folds()
         if found.count > 1 {
             throw CommandError.usage(
                 "the log contains \(found.count) clusters: \(Self.list(found))",
@@ -117,7 +127,7 @@ package struct Query {
                 : "it was removed and forgotten; `\(story)` tells its story")
     }
 
-    private static func list(_ clusters: [ClusterState]) -> EscapedText {
+    private static func list(_ clusters: [AnyCluster]) -> EscapedText {
         let names = clusters.prefix(8).map { EscapedText($0.id.text) }
         let rest: EscapedText = clusters.count > 8 ? ", …" : ""
         return EscapedText.joined(names, by: ", ") + rest
@@ -132,8 +142,8 @@ package struct Query {
 
     /// The time of the newest decision of all clusters; nil before the first one.
     package var lastDecision: Timestamp? {
-        projection.reader.clusters.lazy.filter { $0.state.head.sequence.value > 0 }
-            .map(\.state.at).max()
+        projection.reader.clusters.lazy.filter { $0.fold.head.sequence.value > 0 }
+            .map(\.fold.at).max()
     }
 
     /// Prints how much was read, and the age of the last decision.

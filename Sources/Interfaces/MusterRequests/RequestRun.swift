@@ -231,15 +231,20 @@ package struct RequestRun: Sendable {
         while .now < end {
             show(live, follower, outcome, since: .now - begin)
             let pause: Duration = live.isShown ? .milliseconds(250) : .seconds(1)
-            for entry in try await follower.next(waitingUpTo: min(end - .now, pause))
+            for entry in try await follower.nextWithStates(waitingUpTo: min(end - .now, pause))
             where entry.cluster == outcome.cluster {
                 if let failure = failure(entry) { outcome.about = [failure] }
                 let decision = entry.decision
                 guard concerns(decision) else { continue }
                 outcome.sequence = entry.sequence
                 outcome.at = decision.at
+                var after = entry.after
+                // What automation does next can be about any node, and a list has only an excerpt here.
+                if after.hasMemberList, decision.events.contains(where: \.releasesAutomation) {
+                    after = follower.state(of: outcome.cluster) ?? after
+                }
                 let isOver = outcome.take(
-                    decision.events, from: entry.before, to: entry.after, at: decision.at)
+                    decision.events, from: entry.before, to: after, at: decision.at)
                 if isOver { return }
             }
         }

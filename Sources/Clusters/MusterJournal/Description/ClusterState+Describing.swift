@@ -7,34 +7,43 @@ import MusterWire
 
 extension ClusterState {
     init(describing list: MemberList) {
+        self.init(describing: list, only: list.nodes.all.map(\.name))
+        describeAnswers(of: list)
+    }
+
+    /// An excerpt: it has no other nodes than these, and no answers to requests.
+    init(describing list: MemberList, only names: [NodeID]) {
         self.init(id: list.id, genesis: list.head.hash)
-        for node in list.nodes.sorted() { _ = nodes.append(node.name, NodeState(describing: node)) }
+        for name in names.sorted() {
+            guard let node = list.nodes[name] else { continue }
+            _ = nodes.append(name, NodeState(describing: node))
+        }
         describeControls(of: list)
         describeProgress(of: list)
     }
 
     /// Copies what a decision may have changed.
     mutating func describe(_ list: MemberList, after decision: ListDecision) {
-        if decision.cause.aboutManager != nil { return self = ClusterState(describing: list) }
-        var (previous, hasChangedControls) = (NodeID?.none, false)
-        for event in decision.events {
-            guard case .node(let name, _) = event else {
-                hasChangedControls = true
-                continue
-            }
-            if name != previous { nodes[name] = list.nodes[name].map(NodeState.init(describing:)) }
-            previous = name
+        guard let names = decision.changedNodes else {
+            return self = ClusterState(describing: list)
         }
-        if hasChangedControls { describeControls(of: list) }
+        for name in names { nodes[name] = list.nodes[name].map(NodeState.init(describing:)) }
+        if decision.events.contains(where: { $0.nodeName == nil }) {
+            describeControls(of: list)
+            describeAnswers(of: list)
+        }
         describeProgress(of: list)
     }
 
-    /// What only requests and the events of the whole list change.
+    /// What only the events of the whole list change.
     private mutating func describeControls(of list: MemberList) {
         policy = Policy(describing: list.policy)
         (pauses, trail) = (list.pauses, list.trail)
         restoredAt = list.restoredAt
         blind = list.blind.map { Blind(since: $0.since, why: $0.why) }
+    }
+
+    private mutating func describeAnswers(of list: MemberList) {
         requests = list.answers.map { answer in
             switch answer.outcome {
             case .accepted: RequestRecord(id: answer.request, outcome: .accepted)
@@ -79,6 +88,23 @@ extension ClusterState {
         else { return nil }
         return Heartbeat(identity: known.identity, boot: .unknown, copies: heartbeat.copies)
     }
+}
+
+extension ListDecision {
+    /// The nodes whose description it changes; nil if that may be any node.
+    var changedNodes: [NodeID]? {
+        if cause.aboutManager != nil { return nil }
+        var names: [NodeID] = []
+        for event in events {
+            if event.configuresList || event == .list(.ended) { return nil }
+            if let name = event.nodeName, name != names.last { names.append(name) }
+        }
+        return names
+    }
+}
+
+extension ListEvent {
+    fileprivate var nodeName: NodeID? { if case .node(let name, _) = self { name } else { nil } }
 }
 
 extension NodeState {

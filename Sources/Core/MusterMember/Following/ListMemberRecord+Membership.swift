@@ -5,17 +5,21 @@ package import MusterLog
 package import MusterValues
 
 extension ListMemberRecord: NodeRecord {
+    package var shown: Membership.Node { Membership.Node(self) }
+
     package static func read(_ stored: LogRecord, _ events: CloudEventReader) throws(JSONReadError)
         -> Self?
     {
         try read(headers: stored.headers, value: stored.value, reader: events)
     }
 
-    package static func membership(of records: [Self], in id: ClusterID) -> Membership {
+    package static func membership(of records: [Self], _ nodes: [Membership.Node], in id: ClusterID)
+        -> Membership
+    {
         var membership = Membership(
             of: id, sequence: records.lazy.map(\.sequence).max(),
             version: records.lazy.map(\.version).max(),
-            nodes: records.map(Membership.Node.init))
+            nodes: nodes)
         membership.hasOutage = newest(of: records)?.hasOutage ?? false
         return membership
     }
@@ -27,7 +31,9 @@ extension ListMemberRecord: NodeRecord {
     }
 
     private static func newest(of records: some Collection<Self>) -> Self? {
-        records.max { ($0.at, $0.sequence) < ($1.at, $1.sequence) }
+        // Records are large, so only the last one found is copied.
+        let times = records.lazy.map { ($0.at, $0.sequence) }
+        return zip(records.indices, times).max { $0.1 < $1.1 }.map { records[$0.0] }
     }
 }
 

@@ -76,6 +76,18 @@ package struct Invocation: Sendable {
 
     /// Prints the result in the requested format.
     package func show(_ value: ResultValue) throws {
+        guard context.rows != .all, let rows = command.layout?.rows else { return try send(value) }
+        try send(value.changingRows(at: rows, context.rows.part))
+    }
+
+    /// Prints a result that has only rows. Only the wanted ones are asked for their values.
+    package func show<Row>(rows: some Collection<Row>, _ value: (Row) -> ResultValue?) throws {
+        guard let name = command.layout?.rows else { preconditionFailure("\(path) lists nothing") }
+        let values = context.rows.part(of: rows).compactMap(value)
+        try send(.object([.init(name: name.description, value: .array(values))]))
+    }
+
+    private func send(_ value: ResultValue) throws {
         guard let result = command.result, let layout = result.layout else {
             preconditionFailure("\(path) has no layout")
         }

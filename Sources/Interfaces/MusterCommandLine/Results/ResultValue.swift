@@ -49,6 +49,20 @@ package indirect enum ResultValue: Hashable, Sendable {
         return value
     }
 
+    /// The same object, with other elements in the array that is its member at this path.
+    package func changingRows(
+        at path: ResultPath, _ change: ([ResultValue]) -> ArraySlice<ResultValue>
+    ) -> ResultValue {
+        guard case .object(let members) = self else { return self }
+        return .object(
+            members.map { member in
+                guard [member.name] == path.names, case .array(let rows) = member.value else {
+                    return member
+                }
+                return Member(name: member.name, value: .array(Array(change(rows))))
+            })
+    }
+
     /// Without durations, which change with time alone.
     package var lasting: ResultValue {
         switch self {

@@ -99,24 +99,38 @@ package struct TextRendering: Sendable {
                     minor: all[index].minor)
             }, limit: width)
         let isNumber = all.map { column in rows.contains { Self.isNumber($0[column.path]) } }
-        func line(_ texts: [String], _ tone: (Int) -> Tone) -> String {
-            let parts = fit.columns.map { Prose.lines(texts[$0], width: fit.widths[$0]) }
-            let height = parts.map(\.count).max() ?? 0
-            return (0..<height).map { number in
-                var line = ""
-                for (place, index) in fit.columns.enumerated() {
-                    let text = number < parts[place].count ? parts[place][number] : ""
-                    let missing = max(0, fit.widths[index] - TerminalCells.width(of: text))
-                    let padding = String(repeating: " ", count: missing)
-                    let painted = text.isEmpty ? "" : paint(text, tone(index))
-                    line += (isNumber[index] ? padding + painted : painted + padding) + "  "
+        var page = ""
+        func addLine(_ texts: [String], _ tone: (Int) -> Tone) {
+            var line = ""
+            // Spaces are written when a text follows, so that no line ends with one.
+            var spaces = 0
+            for index in fit.columns {
+                let missing = max(0, fit.widths[index] - TerminalCells.width(of: texts[index]))
+                if isNumber[index] { spaces += missing }
+                if !texts[index].isEmpty {
+                    line += String(repeating: " ", count: exchange(&spaces, with: 0))
+                    line += paint(texts[index], tone(index))
                 }
-                while line.last == " " { line.removeLast() }
-                return line + "\n"
-            }.joined()
+                spaces += (isNumber[index] ? 0 : missing) + 2
+            }
+            page += line
+            page += "\n"
         }
-        return line(all.map(\.title)) { _ in .strong }
-            + cells.map { texts in line(texts) { all[$0].tones[texts[$0]] ?? .plain } }.joined()
+        func addRow(_ texts: [String], _ tone: (Int) -> Tone) {
+            let fits = fit.columns.allSatisfy {
+                TerminalCells.width(of: texts[$0]) <= fit.widths[$0]
+            }
+            if fits { return addLine(texts, tone) }
+            let parts = texts.indices.map { Prose.lines(texts[$0], width: fit.widths[$0]) }
+            for number in 0..<(fit.columns.map { parts[$0].count }.max() ?? 0) {
+                addLine(parts.map { number < $0.count ? $0[number] : "" }, tone)
+            }
+        }
+        addRow(all.map(\.title)) { _ in .strong }
+        for texts in cells {
+            addRow(texts) { hasColor ? all[$0].tones[texts[$0]] ?? .plain : .plain }
+        }
+        return page
     }
 
     private static func isNumber(_ value: ResultValue?) -> Bool {

@@ -36,6 +36,9 @@ package struct ProcessContext: Sendable {
     /// Receives results instead of standard output; nil: they are printed.
     package var takeResult: (@Sendable (ResultValue) -> Void)?
 
+    /// The rows that a result has.
+    package var rows = RowWindow.all
+
     package init(words: [String]) { self.words = words }
 
     /// Prints a message on standard error.

@@ -51,7 +51,7 @@ extension Program {
     /// Calls the function of a command, and returns its results instead of printing them. The
     /// command has no terminal, no environment and no files.
     package func results(
-        of input: CommandInput
+        of input: CommandInput, rows: RowWindow = .all
     ) async throws -> (code: ExitCode, values: [ResultValue]) {
         let checked = try LineParser.check(input, by: self)
         guard checked.mode == .run, let command = checked.command, let run = command.run else {
@@ -60,6 +60,7 @@ extension Program {
         let results = Mutex<[ResultValue]>([])
         var context = ProcessContext(words: [])
         context.readsConfigurationFiles = false
+        context.rows = rows
         context.takeResult = { value in results.withLock { $0.append(value) } }
         let code = try await run(try invocation(of: command, checked, context))
         return (code, results.withLock { $0 })

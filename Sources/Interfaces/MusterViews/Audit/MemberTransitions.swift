@@ -1,5 +1,5 @@
 package import MusterJournal
-package import MusterModel
+internal import MusterModel
 
 /// Answers the question: whose membership has this decision changed, and why?
 ///
@@ -17,7 +17,7 @@ package struct MemberTransitions {
     /// Takes all decisions of a cluster in their order, from the first one.
     ///
     /// - Parameter state: the state after the decision.
-    package mutating func next(_ entry: HistoryEntry, _ state: ClusterState) -> [MemberTransition] {
+    package mutating func next(_ entry: HistoryEntry, _ state: AnyCluster) -> [MemberTransition] {
         guard entry.decision.events.contains(where: Self.matters) else { return [] }
         let author = authors.author(of: entry.decision)
         return clusters[entry.cluster, default: MembershipMemory()].transitions(

@@ -1,4 +1,5 @@
 internal import MusterJournal
+internal import MusterList
 internal import MusterModel
 internal import MusterState
 
@@ -36,7 +37,7 @@ struct MembershipMemory {
     }
 
     mutating func transitions(
-        _ entry: HistoryEntry, _ state: ClusterState, _ author: RequestAuthor?
+        _ entry: HistoryEntry, _ state: AnyCluster, _ author: RequestAuthor?
     )
         -> [MemberTransition]
     {
@@ -55,19 +56,22 @@ struct MembershipMemory {
             }
             found.append(MemberTransition(node: node, before: before, after: after, motive: motive))
         }
-        for node in hints.done where state.nodeWithChange(involving: node) == nil {
+        for node in hints.done where state.raft?.nodeWithChange(involving: node) == nil {
             plans[node] = nil
         }
         return found
     }
 
-    private static func role(of node: NodeID, in state: ClusterState) -> MemberTransition.Role? {
+    private static func role(of node: NodeID, in cluster: AnyCluster) -> MemberTransition.Role? {
+        guard let state = cluster.raft else {
+            return cluster.list?.nodes[node]?.isMember == true ? .member : nil
+        }
         guard state.isMember(node) else { return nil }
-        if state.hasMemberList || state.isPlaced { return .member }
+        if state.isPlaced { return .member }
         return state.roleCounts(of: node).votes > 0 ? .voter : .learner
     }
 
-    private func motive(of node: NodeID, isGoing: Bool, _ hints: Hints, _ state: ClusterState)
+    private func motive(of node: NodeID, isGoing: Bool, _ hints: Hints, _ state: AnyCluster)
         -> Motive
     {
         if let motive = hints.motives[node] { return motive }
@@ -77,17 +81,18 @@ struct MembershipMemory {
             return plan?.departure ?? hints.fallback ?? undoneJoin ?? Motive(.external)
         }
         return plan?.arrival ?? hints.fallback ?? plan?.departure
-            ?? Motive(state.isPlaced ? .policy : .external)
+            ?? Motive(state.raft?.isPlaced == true ? .policy : .external)
     }
 
     // MARK: Events
 
     private mutating func note(
-        _ event: Event, by author: RequestAuthor?, _ state: ClusterState, _ hints: inout Hints
+        _ event: Event, by author: RequestAuthor?, _ state: AnyCluster, _ hints: inout Hints
     ) {
         switch event {
         case .cluster(.policyConfigured), .cluster(.forgotten):
-            hints.nodes.formUnion(Array(roles.keys) + state.nodes.keys)
+            hints.nodes.formUnion(roles.keys)
+            hints.nodes.formUnion(state.either({ $0.nodes.all.map(\.name) }, { $0.nodes.keys }))
             for node in hints.nodes { hints.motives[node] = Motive(.request, by: author) }
         case .group(let event): note(event, by: author, &hints)
         case .node(let event): note(event, by: author, &hints)

@@ -20,6 +20,11 @@ package struct ClusterProblems: Sendable {
     ///   - now: the current time of the log.
     ///   - isAlone: whether the log contains no other cluster, so that commands need not name it.
     package init(of state: ClusterState, _ evidence: Evidence, now: Timestamp, isAlone: Bool) {
+        self.init(examining: state.overview, evidence, now: now, isAlone: isAlone)
+    }
+
+    /// The same with exactly these nodes.
+    init(examining state: ClusterState, _ evidence: Evidence, now: Timestamp, isAlone: Bool) {
         let snapshot = ClusterSnapshot(state, evidence, now: now)
         let diagnosis = Diagnosis(state, evidence, now: now, healthTime: snapshot.healthTime)
         let named = isAlone ? nil : state.id

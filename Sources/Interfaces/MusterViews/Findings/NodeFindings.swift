@@ -6,6 +6,8 @@ internal import MusterState
 /// The findings of `status`, for outputs that are about single nodes.
 package struct NodeFindings {
     private var all: [FindingView] = []
+    /// The places in `all` of the findings about each node.
+    private var places: [NodeID: [Int]] = [:]
 
     /// No findings, as for a past state.
     package init() {}
@@ -14,17 +16,25 @@ package struct NodeFindings {
     ///
     /// - Parameter namesCluster: whether suggested commands name the cluster.
     package init(_ snapshot: ClusterSnapshot, namesCluster: Bool = true) {
-        guard let evidence = snapshot.evidence else { return }
+        guard let evidence = snapshot.evidence else {
+            self.init()
+            return
+        }
         let problems = ClusterProblems(
             of: snapshot.state, evidence, now: snapshot.now, isAlone: !namesCluster)
-        all = problems.findings
+        self.init(problems)
     }
 
-    init(_ problems: ClusterProblems) { all = problems.findings }
+    init(_ problems: ClusterProblems) {
+        all = problems.findings
+        for (place, finding) in all.enumerated() {
+            for node in finding.nodes { places[node, default: []].append(place) }
+        }
+    }
 
     /// The findings whose cause lies on one of these nodes, the worst first.
     package func about(_ nodes: [NodeID]) -> [FindingView] {
-        all.filter { $0.nodes.contains(where: nodes.contains) }
+        Set(nodes.flatMap { places[$0] ?? [] }).sorted().map { all[$0] }
     }
 
     /// Whether the node's server works, although its agent is silent.
@@ -37,11 +47,11 @@ package struct NodeFindings {
     /// The symptom that shows the node's server as stopped or hanging; nil if there is none.
     func serverFailure(on node: NodeID) -> Symptom? {
         all.lazy.flatMap(\.symptoms).first { symptom in
-            guard symptom.nodes.contains(node) else { return false }
             if case .group(_, .tooFewRunning(_, let away, _)) = symptom.condition {
-                return away.contains(.stopped(node))
+                return symptom.nodes.contains(node) && away.contains(.stopped(node))
             }
             return [.serverDown, .serverSilent].contains(symptom.reportedProblem?.code)
+                && symptom.nodes.contains(node)
         }
     }
 

@@ -6,11 +6,6 @@ extension ClusterState {
     /// Nil in a Raft cluster.
     package var listVersion: MembershipVersion? { hasMemberList ? membershipVersion : nil }
 
-    /// Nil in a Raft cluster.
-    func listedNodeCount(where isCounted: (ListedNode) -> Bool) -> Int? {
-        hasMemberList ? nodes.values.compactMap(\.listing.node).count(where: isCounted) : nil
-    }
-
     /// What an accepted request in a list of members waits for.
     package func copyProgress(for action: Request.Action) -> String {
         var target = action.node

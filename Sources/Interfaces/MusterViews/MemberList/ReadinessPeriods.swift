@@ -48,10 +48,10 @@ package struct ReadinessPeriods {
     package init(since: Timestamp?, until: Timestamp?) { (self.since, self.until) = (since, until) }
 
     /// Takes the next decision of a history that is read from its start, with the state after it.
-    package mutating func take(_ entry: HistoryEntry, _ state: ClusterState) {
+    package mutating func take(_ entry: HistoryEntry, _ cluster: AnyCluster) {
         let boundary = ReadinessPeriod.Boundary(at: entry.decision.at, sequence: entry.sequence)
         for name in entry.decision.events.compactMap(\.subject.node) {
-            let next = state.nodes[name].flatMap { Self.period(of: $0, from: boundary) }
+            let next = cluster.list?.nodes[name].flatMap { Self.period(of: $0, from: boundary) }
             if next?.label == open[name]?.label { continue }
             if var period = open[name] {
                 period.end = boundary
@@ -74,12 +74,10 @@ package struct ReadinessPeriods {
         return true
     }
 
-    private static func period(of known: NodeState, from start: ReadinessPeriod.Boundary)
+    private static func period(of node: ListedNode, from start: ReadinessPeriod.Boundary)
         -> ReadinessPeriod?
     {
-        guard let node = known.listing.node, node.isMember || known.listing.source != nil else {
-            return nil
-        }
+        guard node.isMember || node.copy != nil else { return nil }
         let label = node.isMember ? StandingWords(node: node).readiness : "no: copying the data"
         return ReadinessPeriod(node: node.name, notReady: node.notReady, label: label, start: start)
     }

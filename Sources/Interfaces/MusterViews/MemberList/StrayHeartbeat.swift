@@ -1,4 +1,5 @@
 internal import MusterFindings
+package import MusterJournal
 internal import MusterList
 package import MusterModel
 
@@ -23,9 +24,9 @@ package struct StrayHeartbeat {
 
     /// Nil if the list knows the process, or if that may have ended.
     ///
-    /// - Parameter state: nil if the cluster has no decision.
-    package init?(_ heartbeat: Heartbeat, at time: Timestamp, in state: ClusterState?) {
-        let known = state?.nodes[heartbeat.identity.node]?.listing.node
+    /// - Parameter cluster: nil if it has no decision.
+    package init?(_ heartbeat: Heartbeat, at time: Timestamp, in cluster: AnyCluster?) {
+        let known = cluster?.list?.nodes[heartbeat.identity.node]
         guard let kind = Self.kind(of: heartbeat.mark, at: time, beside: known) else { return nil }
         self.kind = kind
         (node, mark) = (heartbeat.identity.node, heartbeat.mark)

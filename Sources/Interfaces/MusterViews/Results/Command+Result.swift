@@ -34,9 +34,7 @@ extension Invocation {
     }
 
     /// Prints the result of a command with `Command.Result.list`.
-    package func show(list rows: [some ResultObject]) throws {
-        guard let name = command.layout?.rows else { preconditionFailure("\(path) lists nothing") }
-        try show(
-            .object([.init(name: name.description, value: .array(rows.compactMap(\.resultValue)))]))
+    package func show(list rows: some Collection<some ResultConvertible>) throws {
+        try show(rows: rows) { $0.resultValue }
     }
 }

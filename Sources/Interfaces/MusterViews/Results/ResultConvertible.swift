@@ -30,7 +30,8 @@ extension Optional: ResultConvertible where Wrapped: ResultConvertible {
         description.isOptional = true
         return description
     }
-    package var resultValue: ResultValue? { flatMap(\.resultValue) }
+    // A key path of a generic type would be built anew for each value, here and in arrays.
+    package var resultValue: ResultValue? { self?.resultValue }
 }
 
 extension Array: ResultConvertible where Element: ResultConvertible {
@@ -39,7 +40,7 @@ extension Array: ResultConvertible where Element: ResultConvertible {
         description.shape = .array(description.shape)
         return description
     }
-    package var resultValue: ResultValue? { .array(compactMap(\.resultValue)) }
+    package var resultValue: ResultValue? { .array(compactMap { $0.resultValue }) }
 }
 
 extension String: ResultConvertible {

@@ -1,7 +1,7 @@
 package import MusterCommandLine
 internal import MusterCore
 internal import MusterFindings
-internal import MusterList
+package import MusterJournal
 package import MusterModel
 internal import MusterState
 
@@ -15,9 +15,14 @@ package struct ClusterView: ResultObject {
         package static let labels = ["standalone": "no policy"]
     }
 
+    /// Of a list, only the overview.
     package let state: ClusterState
+    fileprivate let census: NodeCensus
 
-    package init(state: ClusterState) { self.state = state }
+    package init(_ cluster: AnyCluster) {
+        state = cluster.overview
+        census = NodeCensus(cluster)
+    }
 
     package static let form = ResultForm<ClusterView>([
         .init("cluster", "the cluster's name") { $0.state.id },
@@ -27,34 +32,26 @@ package struct ClusterView: ResultObject {
         ) {
             $0.state.mode
         }.onlyForRaft,
-        .init("nodes", "number of known nodes") { $0.state.allNodes.count },
-        .init("members", "number of members") { view in
-            view.state.allNodes.count { view.state.isMember($0) }
-        },
-        .init("up", "number of nodes that are up", title: "agents up") { $0.state.agentsUpCount }
+        .init("nodes", "number of known nodes") { $0.census.known },
+        .init("members", "number of members") { $0.census.members },
+        .init("up", "number of nodes that are up", title: "agents up") { $0.census.up }
             .onlyForRaft,
         .init("serversDown", "number of nodes that are up without their server; absent: none") {
             $0.state.reportedServersDownCount
         }.onlyForRaft,
-        .init("gone", "number of removed nodes that are not up", .wide) { view in
-            view.state.nodes.count {
-                !$0.value.countsAsUp && view.state.membership(of: $0.key) == .removed
-            }
-        },
-        .init("ready", "number of members that may get traffic; absent in a Raft cluster") { view in
-            view.state.listedNodeCount { $0.notReady == nil }
+        .init("gone", "number of removed nodes that are not up", .wide) { $0.census.gone },
+        .init("ready", "number of members that may get traffic; absent in a Raft cluster") {
+            $0.census.ready
         }.unlessAllLackIt,
-        .init("synced", "number of members with the data; absent in a Raft cluster") { view in
-            view.state.listedNodeCount { $0.isSynced }
+        .init("synced", "number of members with the data; absent in a Raft cluster") {
+            $0.census.synced
         }.unlessAllLackIt,
         .listVersion(.shown) { $0.state.listVersion },
         .init("groups", "number of groups", minor: 1) { $0.state.groups.count }.onlyForRaft,
         .init("changes", "number of changes in progress") {
             $0.state.allChangeViews.count + $0.state.openCopies.count
         },
-        .init("removals", "number of pending removals") {
-            $0.state.nodes.values.count { $0.removal != nil }
-        },
+        .init("removals", "number of pending removals") { $0.census.pendingRemovals },
         .init(
             "membershipVersion", "a counter of the changes of members, roles, sizes and policy",
             .wide,
@@ -77,14 +74,6 @@ package struct ClusterView: ResultObject {
 extension ClusterState {
     package var mode: ClusterView.Mode { policy == nil ? .standalone : .cluster }
 
-    fileprivate var agentsUpCount: Int { nodes.values.count(where: \.countsAsUp) }
-
-    fileprivate var workingNodesLabel: String {
-        let present = allNodes.filter { membership(of: $0) != .removed }
-        let working = present.count { nodes[$0]?.countsAsUp == true && !isServerDown(on: $0) }
-        return "\(working) of \(present.count)"
-    }
-
     /// Nil instead of 0.
     fileprivate var reportedServersDownCount: Int? {
         let count = nodes.keys.count { isServerDown(on: $0) }
@@ -93,13 +82,8 @@ extension ClusterState {
 
     /// The known nodes, and members that were never heard, by name.
     package var allNodes: [NodeID] {
-        Set(nodes.keys + nodesInGroups).sorted()
+        groups.isEmpty ? nodes.keys : Set(nodes.keys + nodesInGroups).sorted()
     }
-}
-
-extension NodeState {
-    /// Nobody reports the end of a node that has left a list of members.
-    fileprivate var countsAsUp: Bool { liveness == .up && !(leaving && listing.departure != nil) }
 }
 
 /// A cluster in the result of `status`.
@@ -141,21 +125,21 @@ package struct ClusterHealth: ResultObject {
         ]
     }
 
-    package let state: ClusterState
+    private let view: ClusterView
     package let problems: [Problem]
     /// Whether nobody is heard who could tell whether a group works.
     package let isUnknown: Bool
 
-    package init(state: ClusterState, problems: [Problem], isUnknown: Bool) {
-        self.state = state
+    private var state: ClusterState { view.state }
+
+    package init(_ view: ClusterView, problems: [Problem], isUnknown: Bool) {
+        self.view = view
         self.problems = problems
         self.isUnknown = isUnknown
     }
 
     package static let form: ResultForm<ClusterHealth> = {
-        var members = ClusterView.form.members { (health: ClusterHealth) in
-            ClusterView(state: health.state)
-        }
+        var members = ClusterView.form.members { (health: ClusterHealth) in health.view }
         members.insert(
             .init("health", "the health of the cluster", tones: Word.tones) { $0.word }, at: 2)
         members.insert(
@@ -193,17 +177,17 @@ package struct ClusterHealth: ResultObject {
     }()
 
     private static let agentMembers: [ResultForm<ClusterHealth>.Member] = [
-        .init("up", "number of nodes that are up", .hidden) { $0.state.agentsUpCount },
+        .init("up", "number of nodes that are up", .hidden) { $0.view.census.up },
         .init("upLabel", "the same for people; absent: it is out of date", title: "agents up") {
             health -> Int? in
             health.isUnknown && !health.isManaged || health.isLate
-                ? nil : health.state.agentsUpCount
+                ? nil : health.view.census.up
         }.onlyForRaft,
         .init(
             "workingLabel",
             "how many of the nodes that were not removed work, for people; absent: no manager records that",
             .hidden
-        ) { $0.isManaged ? $0.state.workingNodesLabel : nil },
+        ) { $0.isManaged ? "\($0.view.census.working) of \($0.view.census.present)" : nil },
     ]
 
     private static let serverMembers: [ResultForm<ClusterHealth>.Member] = [

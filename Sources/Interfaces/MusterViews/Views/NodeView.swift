@@ -50,13 +50,39 @@ package struct NodeView: ResultObject {
 
     /// All nodes, in order, with their findings if the snapshot has evidence.
     package static func all(_ snapshot: ClusterSnapshot, _ heard: HeardGroups?) -> [NodeView] {
+        snapshot.state.allNodes.compactMap(maker(of: snapshot.state, snapshot, heard))
+    }
+
+    /// Makes the view of any node, so that a page of a long list needs only its own.
+    ///
+    /// - Parameter snapshot: for findings and removals. The overview of the state is enough.
+    package static func maker(
+        of state: ClusterState, _ snapshot: ClusterSnapshot, _ heard: HeardGroups?
+    ) -> (NodeID) -> NodeView? {
         let findings = NodeFindings(snapshot)
         let removals = Dictionary(
             uniqueKeysWithValues: RemovalView.all(snapshot).map { ($0.node, $0) })
-        return snapshot.state.allNodes.compactMap { node in
-            var view = NodeView(snapshot.state, node, heard, findings: findings)
+        return { node in
+            var view = NodeView(state, node, heard, findings: findings)
             view?.removal = removals[node]
             return view
+        }
+    }
+
+    /// The nodes with this status and this membership, in order; nil: any.
+    package static func names(
+        in state: ClusterState, status: NodeState.Liveness?, membership: Membership?
+    ) -> [NodeID] {
+        if status == nil, membership == nil { return state.allNodes }
+        return state.allNodes.filter { node in
+            // A member that was never heard has no state of its own.
+            guard let known = state.nodes[node] else {
+                guard let record = NodeView(state, node)?.record else { return false }
+                return [nil, record.liveness].contains(status)
+                    && [nil, record.membership].contains(membership)
+            }
+            return (status == nil || status == known.liveness)
+                && (membership == nil || membership == state.membership(of: node))
         }
     }
 

@@ -30,7 +30,7 @@ struct JournalTrouble {
 
     private static func advice(_ cluster: JournalReader.Cluster) -> EscapedText {
         guard case .damaged? = cluster.stopped, let beyond = cluster.beyond else { return "" }
-        let rebase = CommandText("rebase", options: ["--past", text(beyond)], of: cluster.state.id)
+        let rebase = CommandText("rebase", options: ["--past", text(beyond)], of: cluster.fold.id)
         return """
             ; restore the record from a copy of the log, or continue without it: \
             `\(rebase.description)`
@@ -38,7 +38,7 @@ struct JournalTrouble {
     }
 
     private static func of(_ cluster: JournalReader.Cluster) -> JournalTrouble? {
-        let state = cluster.state
+        let state = cluster.fold
         if let stopped = cluster.stopped {
             return JournalTrouble(
                 cluster: state.id,

@@ -10,11 +10,13 @@ import MusterRuntime
 extension Query {
     /// Reads the projection from the log, or from the copies that `CommonOptions.copies` names, and
     /// runs `body` with it. Standard error shows how current the answer is.
+    ///
+    /// - Parameter describesLists: see `ProjectionLoader`.
     static func run(
-        _ call: Invocation, _ body: (Query) async throws -> ExitCode
+        _ call: Invocation, describesLists: Bool = true, _ body: (Query) async throws -> ExitCode
     ) async throws -> ExitCode {
         try await call.withHistory { log in
-            let query = try await Query(call, log)
+            let query = try await Query(call, log, describesLists: describesLists)
             // A server has no standard error for each client.
             if SharedLog.current == nil {
                 if call.readsCopy {
@@ -28,21 +30,23 @@ extension Query {
         }
     }
 
-    init(_ call: Invocation, _ log: any EventLog) async throws {
+    init(_ call: Invocation, _ log: any EventLog, describesLists: Bool = true) async throws {
         if let shared = SharedLog.current {
             try self.init(call: call, log: log, projection: await shared.projection())
             return
         }
-        try await self.init(call, log, by: ProjectionLoader())
+        var loader = ProjectionLoader()
+        loader.describesLists = describesLists
+        try await self.init(call, log, by: loader)
     }
 
-    /// Reads only the partition of the requested cluster, if there is one.
+    /// Reads only the requested cluster, if there is one.
     init(_ call: Invocation, _ log: any EventLog, by loader: ProjectionLoader) async throws {
         var loader = loader
         loader.cluster = try call.name(option: CommonOptions.cluster.name)
-        let progress = ProgressBar("reading the journal", total: nil, call.context)
+        let progress = RecordProgress("reading the journal", call)
         defer { progress.end() }
-        loader.onProgress = { done, _ in progress.update(Int64(clamping: done)) }
+        loader.onProgress = progress.update
         let asked = Timestamp(milliseconds: call.context.now())
         try self.init(call: call, log: log, projection: await loader.load(log), asked: asked)
     }

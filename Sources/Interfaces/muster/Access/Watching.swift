@@ -1,5 +1,6 @@
 import MusterCommandLine
 import MusterFindings
+import MusterJournal
 import MusterLog
 import MusterManager
 import MusterModel
@@ -19,26 +20,35 @@ enum Watching {
     /// A table on a terminal is redrawn in place. A pipe receives the result again when it changes;
     /// a change of relative times alone does not count.
     ///
-    /// - Parameter isUseful: for rows that can do without evidence, whether it is worth reading.
-    static func list<Row: ResultObject>(
+    /// - Parameters:
+    ///   - describesLists: whether `rows` asks for the whole description of the cluster.
+    ///   - isUseful: for rows that can do without evidence, whether it is worth reading.
+    ///   - rows: gets the overview of the cluster with its evidence, and the whole cluster.
+    static func list<Rows: Collection>(
         _ call: Invocation, evidence depth: HeardMessages.Depth = .whole,
-        onlyIf isUseful: (@Sendable (ClusterState) -> Bool)? = nil,
-        _ rows: @escaping (ClusterSnapshot) -> [Row]
-    ) async throws -> ExitCode {
-        try await Query.run(call) { query in
-            let state = try query.cluster()
-            var shown = rows(try await snapshot(of: state, query, depth, onlyIf: isUseful))
+        describesLists: Bool = false, onlyIf isUseful: (@Sendable (ClusterState) -> Bool)? = nil,
+        _ rows: @escaping (ClusterSnapshot, AnyCluster) -> Rows
+    ) async throws -> ExitCode where Rows.Element: ResultConvertible {
+        try await Query.run(call, describesLists: describesLists) { query in
+            func table(of cluster: AnyCluster) async throws -> Rows {
+                rows(
+                    try await snapshot(of: cluster.overview, query, depth, onlyIf: isUseful),
+                    cluster)
+            }
+            let id = try query.fold().id
+            let first = try await table(of: query.fold())
             guard call.flag(option.name) else {
-                try call.show(list: shown)
+                try call.show(list: first)
                 return .ok
             }
             try await query.follow { follower in
+                var shown = first.compactMap { $0.resultValue }
                 try redraw(shown, call)
                 while !Task.isCancelled {
                     _ = try await follower.next(waitingUpTo: .seconds(1))
-                    guard let current = follower.state(of: state.id) else { continue }
-                    let next = rows(try await snapshot(of: current, query, depth, onlyIf: isUseful))
-                    if isScreen(call) || next.resultValue?.lasting != shown.resultValue?.lasting {
+                    guard let current = follower.projection.reader.fold(of: id) else { continue }
+                    let next = try await table(of: current).compactMap { $0.resultValue }
+                    if isScreen(call) || next.map(\.lasting) != shown.map(\.lasting) {
                         try redraw(next, call)
                     }
                     shown = next
@@ -72,14 +82,14 @@ enum Watching {
             && (call.output.form == .table || call.output.form == .wide)
     }
 
-    private static func redraw(_ rows: [some ResultObject], _ call: Invocation) throws {
+    private static func redraw(_ rows: [ResultValue], _ call: Invocation) throws {
         // Move to the upper left corner and clear the screen.
         if isScreen(call) {
             try call.context.writeOutput("\u{1B}[H\u{1B}[J")
         } else if call.output.form == .yaml {
             try call.context.writeOutput("---\n")
         }
-        try call.show(list: rows)
+        try call.show(rows: rows) { $0 }
     }
 }
 

@@ -28,7 +28,7 @@ struct AuditView: ResultObject {
     }
 
     /// The time of the newest decision that was checked.
-    var end: Timestamp { audit.reader.clusters.map(\.state.at).max() ?? .zero }
+    var end: Timestamp { audit.reader.clusters.map(\.fold.at).max() ?? .zero }
 
     func exitCode(_ call: Invocation) -> ExitCode {
         let faults = audit.findings.filter { call.flag("strict") || !$0.isHarmless }
@@ -91,7 +91,7 @@ struct AuditView: ResultObject {
         .init("clusters", "the clusters, by name", .table("clusters", empty: "no clusters")) {
             view in
             view.audit.reader.sorted.map { cluster in
-                let findings = view.audit.findings.count { $0.cluster == cluster.state.id }
+                let findings = view.audit.findings.count { $0.cluster == cluster.fold.id }
                 return Cluster(cluster: cluster, findings: findings)
             }
         },
@@ -102,18 +102,18 @@ struct AuditView: ResultObject {
         let findings: Int
 
         static let form = ResultForm<Cluster>([
-            .init("cluster", "the cluster's name") { $0.cluster.state.id },
+            .init("cluster", "the cluster's name") { $0.cluster.fold.id },
             .init("partition", "the journal partition of the cluster", .wide) {
                 $0.cluster.partition
             },
-            .init("seq", "the number of the newest decision") { $0.cluster.state.head.sequence },
-            .init("at", "the time of that decision", title: "decided") { $0.cluster.state.at },
+            .init("seq", "the number of the newest decision") { $0.cluster.fold.head.sequence },
+            .init("at", "the time of that decision", title: "decided") { $0.cluster.fold.at },
             .init("hash", "the hash of that decision's record", .hidden) {
-                $0.cluster.state.head.hash
+                $0.cluster.fold.head.hash
             },
             .init("findings", "number of findings") { $0.findings },
             .init("head", "the head for --expect; save it outside of the log") {
-                ExpectedHeads.text($0.cluster.state.id, $0.cluster.state.head)
+                ExpectedHeads.text($0.cluster.fold.id, $0.cluster.fold.head)
             },
         ])
     }

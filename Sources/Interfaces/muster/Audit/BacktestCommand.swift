@@ -146,12 +146,13 @@ struct BacktestRun {
     /// The initial state of the cluster and its later decisions, including some after the end, to
     /// judge the last removals.
     private func recording() async throws -> Backtest.Recording {
-        let id = try await Query(call, log).cluster().id
+        let id = try await Query(call, log, describesLists: false).fold().id
         let begin = from ?? .zero
         var state: ClusterState?
         var decisions: [HistoryEntry] = []
-        func keepInitialState(_ before: ClusterState, next: Decision, _: Offset) {
-            if before.id == id, state == nil, next.at >= begin || next.at > end { state = before }
+        func keepInitialState(_ before: AnyCluster, next: AnyDecision, _: Offset) {
+            guard before.id == id, state == nil, next.at >= begin || next.at > end else { return }
+            state = before.described
         }
         let query = try await Query.history(call, log, beforeApplying: keepInitialState) {
             entry, _ in

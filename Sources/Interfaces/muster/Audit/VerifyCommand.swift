@@ -97,7 +97,9 @@ struct AuditRun {
         let journal = try await log.ranges(of: [.journal])
         var spans = journal.filter { $0.key.partition == only ?? $0.key.partition }
         try await checkPresence(spans, isExpected: !wanted.isEmpty)
-        let expected = try await wanted.resolved { try await Query(call, log).cluster().id }
+        let expected = try await wanted.resolved {
+            try await Query(call, log, describesLists: false).fold().id
+        }
         var audit = JournalAudit(expectations: expected)
         audit.partitions = Set(spans.map(\.key.partition))
         if !topics.isEmpty {
@@ -170,17 +172,6 @@ struct AuditRun {
         let total = spans.reduce(0) { $0 + $1.value.upperBound.value - $1.value.lowerBound.value }
         let progress = ProgressBar("verifying", total: Int64(clamping: total), call.context)
         defer { progress.end() }
-        var done: Int64 = 0
-        try await TimelineReader.read(log, spans) { run in
-            for index in run.indices {
-                if run.partition.topic == .journal {
-                    audit.read(run.batch[index], of: run.partition.partition)
-                } else {
-                    audit.ingest(run.batch, index)
-                }
-            }
-            done += Int64(run.indices.count)
-            progress.update(done)
-        }
+        try await audit.read(spans, of: log) { progress.update(Int64($0)) }
     }
 }

@@ -115,8 +115,8 @@ enum LogCommand {
         guard call.flag("follow") else { return }
         try await query.follow(withEvents: true) { follower in
             while true {
-                for next in try await follower.next(waitingUpTo: .seconds(10)) {
-                    selection.take(next.entry, next.after)
+                try await follower.read(waitingUpTo: .seconds(10)) { entry, after in
+                    selection.take(entry, after)
                     try stream.send(selection.drain().map(LogRow.form.value))
                 }
             }
@@ -129,8 +129,8 @@ enum LogCommand {
     {
         var selection = LogSelection(filter)
         if filter.since > .zero, !filter.isOfMembership, !call.readsCopy {
-            let query = try await Query(call, log)
-            if let name = query.scope.cluster, query.decided(name) == nil {
+            let query = try await Query(call, log, describesLists: false)
+            if let name = query.scope.cluster, query.decidedFold(name) == nil {
                 throw Query.unknown(name)
             }
             if JournalTrouble.all(in: query.projection).isEmpty,

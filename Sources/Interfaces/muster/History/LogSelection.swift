@@ -15,7 +15,7 @@ struct LogSelection {
     init(_ filter: LogFilter) { self.filter = filter }
 
     /// Takes the next decision of a history that is read from its start.
-    mutating func take(_ entry: HistoryEntry, _ after: ClusterState) {
+    mutating func take(_ entry: HistoryEntry, _ after: AnyCluster) {
         guard filter.isOfMembership else { return take(entry) }
         let found = transitions.next(entry, after)
         if filter.admits(entry) {

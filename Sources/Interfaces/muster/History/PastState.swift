@@ -166,21 +166,22 @@ struct PastState: ResultObject {
     static func find(
         _ moments: [Moment], fromFirst: Bool = false, _ call: Invocation, _ log: any EventLog
     ) async throws -> [PastState] {
-        let id = try await Query(call, log).cluster().id
+        let id = try await Query(call, log, describesLists: false).fold().id
         var found: [PastState?] = moments.map { _ in nil }
         var first: PastState?
         var isOver = moments.map { _ in false }
         var last: HistoryEntry?
         // A state is kept only once the next decision is known to be past a point.
-        func keepIfLast(_ state: ClusterState, before next: Decision, at offset: Offset) {
-            guard state.id == id else { return }
+        func keepIfLast(_ cluster: AnyCluster, before decision: AnyDecision, at offset: Offset) {
+            guard cluster.id == id else { return }
+            let next = decision.described
             for (index, moment) in moments.enumerated()
             where !isOver[index]
-                && !moment.includes(next, numbered: state.head.sequence.next, at: offset)
+                && !moment.includes(next, numbered: cluster.head.sequence.next, at: offset)
             {
                 found[index] = last.map { last in
                     // Before a decision that skips damaged ones, the head is already that of the skipped.
-                    var state = state
+                    var state = cluster.described
                     state.head = Head(sequence: last.sequence, hash: last.hash)
                     return PastState(state: state, entry: last)
                 }
@@ -190,9 +191,9 @@ struct PastState: ResultObject {
         struct Stop: Error {}
         do {
             let query = try await Query.history(call, log, beforeApplying: keepIfLast) {
-                entry, state in
+                entry, cluster in
                 guard entry.cluster == id else { return }
-                first = first ?? PastState(state: state, entry: entry)
+                first = first ?? PastState(state: cluster.described, entry: entry)
                 last = entry
                 if !isOver.contains(false) { throw Stop() }
             }

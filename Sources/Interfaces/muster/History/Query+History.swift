@@ -14,19 +14,20 @@ extension Query {
     /// - Returns: the clusters at the end of the history.
     static func history(
         _ call: Invocation, _ log: any EventLog,
-        beforeApplying: ProjectionLoader.DecisionObserver? = nil,
-        _ body: @escaping (HistoryEntry, ClusterState) throws -> Void
+        beforeApplying: Projection.Preview? = nil,
+        _ body: @escaping Projection.Review
     ) async throws -> Query {
         let cluster: ClusterID? = try call.name(option: CommonOptions.cluster.name)
         var loader = ProjectionLoader()
         loader.usesSnapshots = false
         loader.withEvents = true
+        loader.describesLists = false
         loader.beforeApplying = beforeApplying
         loader.onAccepted = { entry, state in
             if entry.cluster == cluster ?? entry.cluster { try body(entry, state) }
         }
         let query = try await Query(call, log, by: loader)
-        if let cluster, query.projection.reader.state(of: cluster) == nil {
+        if let cluster, query.projection.reader.index(of: cluster) == nil {
             throw Query.unknown(cluster)
         }
         return query

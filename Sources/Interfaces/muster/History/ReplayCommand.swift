@@ -27,17 +27,11 @@ enum ReplayCommand {
             let start = ContinuousClock.now
             var loader = ProjectionLoader()
             loader.usesSnapshots = false
-            // The total is known only once the first records were read.
-            var progress: ProgressBar?
-            loader.onProgress = { done, total in
-                let bar =
-                    progress
-                    ?? ProgressBar("replaying", total: Int64(clamping: total), call.context)
-                progress = bar
-                bar.update(Int64(clamping: done))
-            }
+            let progress = RecordProgress("replaying", call)
+            defer { progress.end() }
+            loader.onProgress = progress.update
             let projection = try await loader.load(log)
-            progress?.end()
+            progress.end()
             let replay = Replay(projection, elapsed: ContinuousClock.now - start)
             try call.show(replay)
             for trouble in replay.troubles { call.output.note("warning: \(trouble.sentence)") }

@@ -51,7 +51,10 @@ enum WaitCommand {
         }
         return try await call.withLog(for: .read) { log in
             let end = ContinuousClock.now + (call.duration("timeout") ?? .seconds(30))
-            let query = try await Query(call, log)
+            var loader = ProjectionLoader()
+            // A condition may name another cluster than --cluster.
+            loader.leavesOutOtherClusters = conditions.allSatisfy { $0.cluster == nil }
+            let query = try await Query(call, log, by: loader)
             let result = try await query.follow {
                 try await wait(conditions, until: end, query, $0)
             }

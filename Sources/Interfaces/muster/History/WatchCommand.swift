@@ -4,6 +4,7 @@ import MusterLog
 import MusterLogChoice
 import MusterModel
 import MusterReading
+import MusterRuntime
 import MusterViews
 
 enum WatchCommand {
@@ -12,7 +13,8 @@ enum WatchCommand {
         discussion: """
             Prints one line for each change of a node's membership, status, groups or removal, of \
             a group's leader or members, or of a cluster's freeze. In a list of members, it \
-            also reports a node's address, labels and readiness. The command runs until it is stopped.
+            also reports a node's address, labels and readiness. The command runs until it is stopped. \
+            If it falls three seconds behind the log, it says so on standard error.
             """,
         examples: [
             .init("watch", "print the changes of all clusters"),
@@ -26,19 +28,30 @@ enum WatchCommand {
         exitCodes: [.notFound, .notPermitted, .interrupted, .terminated],
         result: Command.Result(WatchRow.form.description.shape)
     ) { call in
-        try await Query.run(call) { query in
-            try await query.follow { try await show($0, call) }
+        try await Query.run(call, describesLists: false) { query in
+            try await query.follow { try await show($0, query.log, call) }
             return .ok
         }
     }
 
-    private static func show(_ follower: JournalFollower, _ call: Invocation) async throws {
+    private static func show(_ follower: JournalFollower, _ log: any EventLog, _ call: Invocation)
+        async throws
+    {
         let cluster: ClusterID? = try call.name(option: CommonOptions.cluster.name)
         let stream = ResultStream(call.output, WatchRow.form.description.tableColumns, name: "name")
         var left = call.number("count") ?? .max
+        var lag = ReadingLag()
+        let start = ContinuousClock.now
         while true {
-            for entry in try await follower.next(waitingUpTo: .seconds(10))
-            where entry.cluster == cluster ?? entry.cluster {
+            let entries = try await follower.nextWithStates(waitingUpTo: .seconds(2))
+            let positions = follower.projection.reader.positions
+            if lag.needsEnds {
+                let isBurst = entries.count >= burstMin
+                lag.note(
+                    ends: isBurst ? await ends(after: positions, log) : positions, at: .now - start)
+            }
+            for entry in entries where entry.cluster == cluster ?? entry.cluster {
+                say(lag.notice(at: .now - start), call)
                 let changes = StateChange.all(from: entry.before, to: entry.after, isBrief: true)
                 for change in changes {
                     let row = WatchRow(entry: entry.entry, change: change)
@@ -47,6 +60,35 @@ enum WatchCommand {
                     if left == 0 { return }
                 }
             }
+            say(lag.notice(printedUpTo: positions, at: .now - start), call)
+        }
+    }
+
+    /// Fewer decisions at once show that nothing more waits, so the log need not be asked.
+    private static let burstMin = 32
+
+    private static func ends(after positions: SortedMap<Int32, Offset>, _ log: any EventLog) async
+        -> SortedMap<Int32, Offset>
+    {
+        var ends = positions
+        for partition in positions.keys {
+            // An outage of the log ends no watch.
+            guard let range = try? await log.range(of: TopicPartition(.journal, partition)) else {
+                break
+            }
+            ends[partition] = range.upperBound
+        }
+        return ends
+    }
+
+    private static func say(_ notice: ReadingLag.Notice?, _ call: Invocation) {
+        switch notice {
+        case .behind(let time):
+            call.output.note(
+                "warning: this command is at least \(Messages.length(time)) behind the log; it leaves out no change"
+            )
+        case .caughtUp: call.output.note("this command has caught up with the log")
+        case nil: break
         }
     }
 }

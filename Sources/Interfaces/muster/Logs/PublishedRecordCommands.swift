@@ -1,4 +1,5 @@
 import MusterCommandLine
+import MusterJournal
 import MusterList
 import MusterListMessages
 import MusterLogChoice
@@ -46,7 +47,10 @@ enum PublishedRecordCommands {
     {
         let named: ClusterID? = try call.name(option: CommonOptions.cluster.name)
         return try await call.withLog(for: .read) { log in
-            let cluster = if let named { named } else { try await Query(call, log).cluster().id }
+            let cluster =
+                if let named { named } else {
+                    try await Query(call, log, describesLists: false).fold().id
+                }
             try await body(PublishedRecords(log: log, cluster: cluster))
             return .ok
         }

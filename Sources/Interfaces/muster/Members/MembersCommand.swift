@@ -85,7 +85,7 @@ enum MembersCommand {
         var periods = MembershipPeriods(span, of: node)
         var gaps: [MembersReport.Gap] = []
         let cluster: ClusterID? = try call.name(option: CommonOptions.cluster.name)
-        func noteGap(_ state: ClusterState, _ decision: Decision, _: Offset) {
+        func noteGap(_ state: AnyCluster, _ decision: AnyDecision, _: Offset) {
             guard let gap = JournalGap(recordedBy: decision, after: state.at),
                 state.id == cluster ?? state.id
             else { return }
@@ -94,9 +94,10 @@ enum MembersCommand {
         let query = try await Query.history(call, log, beforeApplying: noteGap) {
             periods.take($0, $1)
         }
-        let states = query.projection.clusters.filter { $0.id == cluster ?? $0.id }
-        if let node, !periods.hasSeenMember, !states.contains(where: { $0.nodes[node] != nil }),
-            !states.contains(where: { $0.forgotten.contains(node) })
+        if let node, !periods.hasSeenMember,
+            !query.projection.clusters.contains(where: {
+                $0.id == cluster ?? $0.id && ($0.nodes[node] != nil || $0.forgotten.contains(node))
+            })
         {
             throw CommandError(
                 .notFound, "the \(source.kind.rawValue) knows no node \"\(node.text)\"")
@@ -104,7 +105,7 @@ enum MembersCommand {
         let troubles = JournalTrouble.all(in: query.projection).filter {
             $0.cluster == cluster ?? $0.cluster
         }
-        let readableUntil = troubles.map { query.decided($0.cluster)?.at ?? .zero }.min()
+        let readableUntil = troubles.map { query.decidedFold($0.cluster)?.at ?? .zero }.min()
         return MembersReport(
             periods: periods.all, source: source.kind, start: periods.firstDecision,
             end: readableUntil ?? source.end, asked: span.latest,

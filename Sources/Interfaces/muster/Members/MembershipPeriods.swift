@@ -38,7 +38,7 @@ struct MembershipPeriods {
     }
 
     /// Takes the next decision of a history that is read from its start, with the state after it.
-    mutating func take(_ entry: HistoryEntry, _ state: ClusterState) {
+    mutating func take(_ entry: HistoryEntry, _ state: AnyCluster) {
         let (cluster, at) = (entry.cluster, entry.decision.at)
         if entry.sequence.value == 1 { firstDecision = min(firstDecision ?? at, at) }
         for transition in transitions.next(entry, state)
@@ -60,8 +60,10 @@ struct MembershipPeriods {
 
     /// The periods that are asked for, by cluster, node and time.
     var all: [MembershipPeriod] {
-        (ended + open.values.flatMap(\.values).filter(span.overlaps)).sorted {
-            ($0.cluster, $0.node, $0.start.sequence) < ($1.cluster, $1.node, $1.start.sequence)
-        }
+        var periods = ended
+        for nodes in open.values { periods += nodes.values.lazy.filter(span.overlaps) }
+        // Periods are large, so only their places are moved.
+        let keys = periods.map { ($0.cluster, $0.node, $0.start.sequence) }
+        return periods.indices.sorted { keys[$0] < keys[$1] }.map { periods[$0] }
     }
 }

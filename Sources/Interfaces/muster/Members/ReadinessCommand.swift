@@ -35,8 +35,8 @@ enum ReadinessCommand {
         }
         return try await call.withPast { log, source in
             source.warnIfBeyond(until ?? since, call)
-            let list = try await Query(call, log).cluster()
-            guard list.hasMemberList else {
+            let list = try await Query(call, log, describesLists: false).fold()
+            guard list.raft == nil else {
                 throw CommandError(
                     .conflict, "\(list.id.text) is no list of members, so it has no readiness",
                     advice: "`muster members` lists its past members")

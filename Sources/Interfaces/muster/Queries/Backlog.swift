@@ -64,9 +64,11 @@ struct Backlog {
         _ record: LogRecord, _ query: Query, _ inputs: InputReader
     ) -> Bool {
         // Unreadable inputs wait until they are quarantined.
-        guard let incoming = try? inputs.read(record),
-            let state = query.projection.reader.fold(of: incoming.message.cluster)
-        else { return true }
+        guard let incoming = try? inputs.read(record) else { return true }
+        guard let state = query.projection.reader.fold(of: incoming.message.cluster) else {
+            // Nothing is known about the clusters that the query has left out.
+            return query.projection.only == nil
+        }
         guard let input = incoming.input(at: record.position, appended: record.appended) else {
             return false
         }

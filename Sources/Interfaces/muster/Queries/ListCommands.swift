@@ -1,5 +1,6 @@
 import MusterCommandLine
 import MusterCore
+import MusterJournal
 import MusterModel
 import MusterReading
 import MusterRuntime
@@ -16,8 +17,8 @@ enum ListCommands {
             "clusters", of: ClusterView.self, "the clusters, by name", name: "cluster",
             empty: "no clusters")
     ) { call in
-        try await Query.run(call) { query in
-            try call.show(list: query.clusters().map { ClusterView(state: $0) })
+        try await Query.run(call, describesLists: false) { query in
+            try call.show(list: query.folds().lazy.map(ClusterView.init))
             return .ok
         }
     }
@@ -57,19 +58,16 @@ enum ListCommands {
         result: .list(
             "nodes", of: NodeView.self, "the nodes, by name", name: "node", empty: "no nodes")
     ) { call in
-        let status = call.text("status")
-        let membership = call.text("membership")
-        func isListed(_ view: NodeView) -> Bool {
-            [nil, view.record.liveness.rawValue].contains(status)
-                && [nil, view.record.membership.rawValue].contains(membership)
-        }
-        if call.flag("lag") {
-            return try await Watching.list(call) {
-                NodeView.all($0, HeardGroups($0)).filter(isListed)
-            }
-        }
-        return try await Watching.list(call, evidence: .present, onlyIf: NodeFindings.areLikely) {
-            NodeView.all($0, nil).filter(isListed)
+        let status = call.text("status").flatMap(NodeState.Liveness.init)
+        let membership = call.text("membership").flatMap(Membership.init)
+        let showsLag = call.flag("lag")
+        return try await Watching.list(
+            call, evidence: showsLag ? .whole : .present, describesLists: true,
+            onlyIf: showsLag ? nil : { @Sendable in NodeFindings.areLikely(in: $0) }
+        ) { snapshot, cluster in
+            let state = cluster.described
+            let view = NodeView.maker(of: state, snapshot, showsLag ? HeardGroups(snapshot) : nil)
+            return NodeView.names(in: state, status: status, membership: membership).lazy.map(view)
         }
     }
 
@@ -91,7 +89,7 @@ enum ListCommands {
         result: .list(
             "groups", of: GroupView.self, "the groups, by name", name: "group", empty: "no groups")
     ) { call in
-        try await Watching.list(call, evidence: .present) { GroupView.all($0) }
+        try await Watching.list(call, evidence: .present) { snapshot, _ in GroupView.all(snapshot) }
     }
 
     static let changes = Command(
@@ -106,7 +104,7 @@ enum ListCommands {
             "changes", of: CurrentChangeView.self, "the changes, by node", name: "node",
             empty: "no changes in progress")
     ) { call in
-        try await Watching.list(call) { CurrentChangeView.all($0) }
+        try await Watching.list(call) { snapshot, _ in CurrentChangeView.all(snapshot) }
     }
 
     static let removals = Command(
@@ -127,7 +125,7 @@ enum ListCommands {
             "removals", of: RemovalView.self, "the removals, by node", name: "node",
             empty: "no pending removals")
     ) { call in
-        try await Watching.list(call) { RemovalView.all($0) }
+        try await Watching.list(call) { snapshot, _ in RemovalView.all(snapshot) }
     }
 
     static let proposals = Command(

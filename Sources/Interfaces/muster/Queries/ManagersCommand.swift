@@ -27,8 +27,9 @@ enum ManagersCommand {
     ) { call in
         try await call.withLog(for: .read) { log in
             let shared = try await SharedLog.current?.projection()
-            let projection =
-                if let shared { shared } else { try await ProjectionLoader().load(log) }
+            var loader = ProjectionLoader()
+            loader.describesLists = false
+            let projection = if let shared { shared } else { try await loader.load(log) }
             let query = try Query(call: call, log: log, projection: projection)
             let managers = try await running(query)
             let count = Int32(clamping: projection.reader.header?.partitions ?? 0)

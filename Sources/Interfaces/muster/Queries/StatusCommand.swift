@@ -1,5 +1,6 @@
 import MusterAPI
 import MusterCommandLine
+import MusterCore
 import MusterFindings
 import MusterJournal
 import MusterLog
@@ -32,11 +33,12 @@ enum StatusCommand {
         options: [CommonOptions.onlyCluster], exitCodes: [.unhealthy, .notFound],
         result: .page(Status.self, rows: "clusters", name: "cluster")
     ) { call in
-        try await Query.run(call) { query in
+        try await Query.run(call, describesLists: false) { query in
             let named: ClusterID? = try call.name(option: CommonOptions.cluster.name)
             // Agents that cannot announce their nodes may be all that is known of a cluster.
-            let isNew = named.map { query.decided($0) == nil } ?? false
-            let states = isNew ? [] : try query.clusters()
+            let isNew = named.map { query.decidedFold($0) == nil } ?? false
+            let views = isNew ? [] : try query.folds().map(ClusterView.init)
+            let states = views.map(\.state)
             let partition = try await Query.partition(call, query.log)
             let backlog = try await Backlog.measure(query, only: partition)
             let agents = try await UnannouncedAgent.all(
@@ -57,7 +59,7 @@ enum StatusCommand {
                 contentsOf: ofLog.map { Problem($0, seenFrom: partition) },
                 at: found.problems.count(where: \.isLoss))
             let status = Status(
-                query: query, states: states, backlog: backlog,
+                query: query, views: views, backlog: backlog,
                 problems: found.problems.filter { !$0.symptom.isInferred },
                 findings: FindingView.all(among: found.problems),
                 unknown: found.unknown, judgement: judgement,
@@ -92,7 +94,11 @@ enum StatusCommand {
         // A server with many clusters keeps their problems.
         let survey = states.count >= HealthSurvey.clustersMin ? SharedLog.current?.survey : nil
         let known = await survey?.problems(of: states) ?? [:]
-        let evidence = try await query.evidence(of: states.filter { known[$0.id] == nil }, .present)
+        // In a list, heartbeats only show the progress of copies.
+        let open = states.filter {
+            known[$0.id] == nil && (!$0.hasMemberList || !$0.openCopies.isEmpty)
+        }
+        let evidence = try await query.evidence(of: open, .present)
         let logTime = query.now
         for state in states {
             var found = known[state.id]
@@ -114,7 +120,7 @@ enum StatusCommand {
 
 private struct Status: ResultObject {
     let query: Query
-    let states: [ClusterState]
+    let views: [ClusterView]
     let backlog: Backlog
     let problems: [Problem]
     let findings: [FindingView]
@@ -129,12 +135,13 @@ private struct Status: ResultObject {
 
     private var healths: [ClusterHealth] {
         let problems = Dictionary(grouping: problems) { $0.cluster }
-        return states.map { state in
+        return views.map { view in
+            let state = view.state
             let partition = query.projection.reader.partition(of: state.id)
             let suspensions = judgement.suspensions.filter { $0.concerns(partition) }
                 .map { Problem($0, seenFrom: partition) }
             return ClusterHealth(
-                state: state, problems: (problems[state.id] ?? []) + suspensions,
+                view, problems: (problems[state.id] ?? []) + suspensions,
                 isUnknown: unknown.contains(state.id))
         }
     }

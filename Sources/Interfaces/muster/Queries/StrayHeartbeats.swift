@@ -43,7 +43,8 @@ struct StrayHeartbeats {
             let state = states[message.cluster]
             // The kind of any other cluster is open, and an agent of Raft sends the full form.
             guard state?.hasMemberList == true || heartbeat.isShort,
-                let stray = StrayHeartbeat(heartbeat, at: time, in: state)
+                let stray = StrayHeartbeat(
+                    heartbeat, at: time, in: state.flatMap { query.decidedFold($0.id) })
             else { return }
             found[Key(cluster: message.cluster, node: heartbeat.identity.node)] = (
                 stray, heartbeat.mark
@@ -85,6 +86,7 @@ struct StrayHeartbeats {
                 batch, index in
                 // The reports of many groups are expensive to parse.
                 if let key = batch[index].key, keysOfRaft.contains(Array(key)) { return }
+                if let named, !batch[index].mayContain(named.text) { return }
                 // Unreadable inputs are in quarantine.
                 let message =
                     inputs.signOfLife(batch, index) ?? (try? inputs.read(batch, index))?.message

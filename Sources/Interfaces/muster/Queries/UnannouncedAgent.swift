@@ -32,6 +32,8 @@ struct UnannouncedAgent {
     static func all(
         _ query: Query, of states: [ClusterState], named: ClusterID?, only: Int32?
     ) async throws -> [UnannouncedAgent] {
+        // Agents belong to Raft clusters.
+        if named != nil, states.first?.hasMemberList == true { return [] }
         let shown = Set(states.map(\.id))
         let found = try await lastReports(query, only: only).filter { agent in
             guard let state = query.decided(agent.cluster) else {
@@ -63,7 +65,8 @@ struct UnannouncedAgent {
             try await query.log.readInPlace(place, since: since) { batch, index in
                 let record = batch[index]
                 // Unreadable inputs are in quarantine.
-                guard mayHaveProblems(record), let message = try? inputs.read(batch, index).message,
+                guard record.mayContain("problems"),
+                    let message = try? inputs.read(batch, index).message,
                     case .fact(.groupObserved(let report)) = message.content,
                     let problems = report.problems
                 else { return }
@@ -75,14 +78,6 @@ struct UnannouncedAgent {
         }
         return last.values.filter { !$0.problems.isEmpty }.sorted {
             ($0.cluster, $0.identity.node, $0.heard) < ($1.cluster, $1.identity.node, $1.heard)
-        }
-    }
-
-    /// Whether the record has the name of that field. The reports of many groups are expensive to parse.
-    private static func mayHaveProblems(_ record: RecordView) -> Bool {
-        guard let value = record.value else { return false }
-        return value.indices.contains {
-            value[$0] == UInt8(ascii: "p") && value[$0...].starts(with: "problems".utf8)
         }
     }
 

@@ -19,8 +19,9 @@ package struct StoryReplay: Sendable {
         var loader = ProjectionLoader()
         loader.usesSnapshots = false
         loader.cluster = live.id
-        loader.onAccepted = { _, state in
-            if state.id == live.id, state.head.sequence == live.head.sequence { rebuilt = state }
+        loader.onAccepted = { _, cluster in
+            guard cluster.id == live.id, cluster.head.sequence == live.head.sequence else { return }
+            rebuilt = cluster.described
         }
         _ = try await loader.load(log)
         guard let rebuilt, rebuilt == live else {
