@@ -19,10 +19,7 @@ package struct NodeTable: Equatable, Sendable {
 
     /// The matching nodes, in the order of their names.
     package func sorted(where isIncluded: (ListedNode) -> Bool = { _ in true }) -> [ListedNode] {
-        // Nodes are large, so only their places are moved.
-        let names = all.map(\.name)
-        return all.indices.filter { isIncluded(all[$0]) }.sorted { names[$0] < names[$1] }
-            .map { all[$0] }
+        all.filter(isIncluded).sorted { $0.name < $1.name }
     }
 
     mutating func insert(_ node: ListedNode) {
