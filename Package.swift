@@ -335,7 +335,8 @@ func settings(_ name: String) -> [SwiftSetting] {
     // Other modules get the generic code of these, so that the compiler can specialize it there.
     // Passed with -Xfrontend, the option would lose against the default of a release build.
     let generic = [
-        "MusterRuntime", "MusterFormat", "MusterList", "MusterChain", "MusterManagerCore",
+        "MusterRuntime", "MusterValues", "MusterFormat", "MusterList", "MusterChain",
+        "MusterManagerCore",
     ]
     if isForTests(), ["MusterValues", "MusterFormat"].contains(name) {
         settings.append(.unsafeFlags(["-Xfrontend", "-enable-cmo-everything"]))

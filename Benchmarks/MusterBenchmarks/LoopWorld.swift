@@ -121,7 +121,7 @@ struct LoopWorld {
             case .stopReading(let partition): reading.remove(partition.topic)
             case .writeLogLine(let remark) where remark.level == .error || remark.level == .warning:
                 throw BenchmarkFailure(remark.text)
-            case .writeLogLine, .check, .askInputEnds, .ended: break
+            case .writeLogLine, .check, .askInputEnds, .load, .ended: break
             case .restart(let reason), .halt(let reason):
                 throw BenchmarkFailure(reason)
             }

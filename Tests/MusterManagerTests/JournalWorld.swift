@@ -169,8 +169,8 @@ struct JournalWorld {
             manager.since[takeover.partition] = takeover.since
         case .read(let partition, let offset): manager.reads[partition] = offset
         case .stopReading(let partition): manager.reads[partition] = nil
-        // No transaction hides inputs here, so the loop does not ask.
-        case .askInputEnds: break
+        // No transaction hides inputs here, and the loop follows the whole journal. So it does not ask.
+        case .askInputEnds, .load: break
         case .check(let position, let hash):
             let value = log.record(at: position)?.value ?? []
             if SHA256.hash(of: value) != hash { throw violation("a check finds another record") }

@@ -204,7 +204,7 @@ struct ReplayedManager {
             answers.append(.began(beginning(ask, partition)))
         case .halt(let reason), .restart(let reason):
             trouble = reason
-        case .read, .stopReading, .check, .writeLogLine, .ended, .askInputEnds:
+        case .read, .stopReading, .check, .writeLogLine, .ended, .askInputEnds, .load:
             break
         }
     }

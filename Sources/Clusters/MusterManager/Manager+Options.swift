@@ -9,8 +9,8 @@ extension Manager {
     /// let manager = try await Manager(log: "kafka://broker:9092/muster", options: options)
     /// ```
     public struct Options: Sendable {
-        /// The number of partitions of a new log, from 1 to 1,024.
-        public var partitions = 4
+        /// The number of partitions of a new log, from 1 to 1,024; nil: 12 on Kafka, and 4 elsewhere.
+        public var partitions: Int?
         /// How many brokers store each record of a new log; nil: three if there are so many.
         public var replication: Int?
         /// The managers of one group divide the partitions among themselves.
@@ -27,11 +27,11 @@ extension Manager {
 
 extension ManagerOptions {
     init(_ options: Manager.Options) throws(ManagerError) {
-        guard (1...1024).contains(options.partitions), options.replication ?? 1 >= 1 else {
+        guard (1...1024).contains(options.partitions ?? 1), options.replication ?? 1 >= 1 else {
             throw .halted("a log has 1 to 1,024 partitions, and at least one replica")
         }
         self.init()
-        partitions = Int32(options.partitions)
+        partitions = options.partitions.map(Int32.init)
         replication = options.replication.map(Int32.init(clamping:))
         group = options.group
         allowsShortRemovalDelay = options.allowsShortRemovalDelay

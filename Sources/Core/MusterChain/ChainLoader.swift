@@ -27,6 +27,8 @@ package struct ChainLoader<State: ClusterFold> {
     package var decoding = Decoding()
     /// Only the journal partition of this cluster is read; nil: all of them.
     package var cluster: ClusterID?
+    /// Only these journal partitions are folded, for a manager that takes them over; nil: all of them.
+    package var partitions: Set<Int32>?
     /// Whether the other clusters of that partition may be passed over. They are folded nevertheless if
     /// snapshots are used and `cluster` has none, because it may then be new or misspelled.
     package var leavesOutOtherClusters = false
@@ -56,7 +58,9 @@ package struct ChainLoader<State: ClusterFold> {
         // What people need is made once, from the last state.
         projection.reader.decoding.isForPeople = false
         let only = cluster.map { Partitioner.partition(of: $0, count: UInt32(count)) }
-        let partitions = (0..<count).filter { $0 == only ?? $0 }
+        let partitions = (0..<count).filter {
+            $0 == only ?? $0 && self.partitions?.contains($0) != false
+        }
         var ranges = SortedMap<Int32, Range<Offset>>()
         for partition in partitions {
             let range = try await log.range(of: TopicPartition(.journal, partition))

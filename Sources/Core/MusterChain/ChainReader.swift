@@ -74,6 +74,10 @@ package struct ChainReader<State: ClusterFold> {
         fileprivate var own = InputQueue<OwnRecord>()
         /// The state that includes them; nil stands for `fold`.
         package fileprivate(set) var ahead: State?
+
+        /// The state with all decisions of this process.
+        @inline(__always)
+        package var newest: State { if let ahead { ahead } else { fold } }
     }
 
     /// A record that this process has appended to the journal. It need not be parsed.
@@ -302,6 +306,35 @@ package struct ChainReader<State: ClusterFold> {
             envelope.sequence.value == 1, headers[partition] == envelope.previous
         else { return nil }
         return enter(envelope.cluster)
+    }
+
+    // MARK: Following only some partitions
+
+    /// What a reader knows of its partitions, for another reader of the same journal.
+    package struct Part: Sendable {
+        package let positions: SortedMap<Int32, Offset>
+        fileprivate let last: SortedMap<Int32, (offset: Offset, hash: Hash)>
+        fileprivate let clusters: [Cluster]
+    }
+
+    package var part: Part { Part(positions: positions, last: last, clusters: clusters) }
+
+    /// Continues in a partition from where another reader has come. Known clusters keep their indexes.
+    package mutating func adopt(_ partition: Int32, from part: Part) {
+        (positions[partition], last[partition]) = (part.positions[partition], part.last[partition])
+        for cluster in part.clusters where cluster.partition == partition {
+            if let index = enter(cluster.fold.id) { clusters[index] = cluster }
+        }
+    }
+
+    /// Frees the states of a partition, which is not read until `adopt`. Its clusters stay, without content.
+    package mutating func drop(_ partition: Int32) {
+        guard let genesis = headers[partition] else { return }
+        (positions[partition], last[partition]) = (nil, nil)
+        for index in clusters.indices where clusters[index].partition == partition {
+            let empty = State(id: clusters[index].fold.id, genesis: genesis)
+            clusters[index] = Cluster(fold: empty, from: .zero, partition: partition)
+        }
     }
 
     // MARK: Decisions of this process

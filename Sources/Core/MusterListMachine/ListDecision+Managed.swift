@@ -41,18 +41,23 @@ extension ListDecision: ManagedDecision {
 
     /// The nodes whose records in the topic `members` it changes or removes.
     package var changedViews: [(node: NodeID, isForgotten: Bool)] {
-        events.compactMap { event in
-            switch event {
-            case .node(let node, .forgotten): (node, true)
-            case .node(let node, _): (node, false)
-            case .list, .request: nil
+        var changed: [(node: NodeID, isForgotten: Bool)] = []
+        for case .node(let node, let event) in events {
+            if case .forgotten = event {
+                changed.append((node, true))
+            } else if changed.last?.node != node {
+                changed.append((node, false))
             }
         }
+        return changed
     }
 
     package mutating func cover(upTo positions: [Position]) {
         guard case .input(let input, _, _) = cause else { return considered = positions }
-        considered = positions.filter { $0 != Position(input.partition, input.offset.next) }
+        // The cause usually says all of it. A change would copy the decision.
+        let own = Position(input.partition, input.offset.next)
+        if considered.isEmpty, positions.allSatisfy({ $0 == own }) { return }
+        considered = positions.filter { $0 != own }
     }
 
     package func encoded(at envelope: JournalEnvelope) -> EncodedDecision {

@@ -73,6 +73,9 @@ package final class KafkaLog: EventLog {
     /// Creates the producer early, so that the first append does not wait for it.
     package func prepareForAppends() { producer.start() }
 
+    /// Enough for a dozen managers.
+    package var usualPartitionCount: Int32 { 12 }
+
     package var faults: [BrokerFault] { access.faults }
 
     package func submit(_ record: NewRecord, completion: @escaping AppendCompletion) {

@@ -13,6 +13,8 @@ struct RecentFaults<Subject: Hashable & Sendable>: Sendable {
     mutating func set(
         _ fault: BrokerFault?, for subject: Subject, lasting duration: Duration = .zero
     ) {
+        // Each append that succeeds comes here.
+        if fault == nil, entries.isEmpty { return }
         entries[subject] = fault.map { ($0, .now + duration + Self.lifetime) }
     }
 }

@@ -27,6 +27,9 @@ package protocol EventLog: AnyObject, Sendable {
     /// the backend cannot.
     var generation: Hash? { get }
 
+    /// The number of partitions that a new log gets unless somebody chooses one.
+    var usualPartitionCount: Int32 { get }
+
     /// Appends a record without waiting for it.
     ///
     /// Appends are pipelined: there may be any number in flight. Records that are submitted through
@@ -145,6 +148,9 @@ extension EventLog {
 
     /// The default for backends that have no topics to take over.
     package func deleteRecords(before end: Position) async throws(LogError) {}
+
+    /// The default for backends on one machine.
+    package var usualPartitionCount: Int32 { 4 }
 
     package var generation: Hash? { nil }
 

@@ -100,7 +100,7 @@ struct SingleManager {
         case .read(let partition, let offset): reads[partition] = offset
         case .stopReading(let partition): reads[partition] = nil
         case .restart(let reason), .halt(let reason): Issue.record("the manager ends: \(reason)")
-        case .askInputEnds, .check, .writeLogLine, .ended: break
+        case .askInputEnds, .load, .check, .writeLogLine, .ended: break
         }
     }
 }

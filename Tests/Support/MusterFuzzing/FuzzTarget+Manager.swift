@@ -187,7 +187,7 @@ struct ManagerWorld {
                         journalEnd: log.end(of: TopicPartition(.journal, partition)))))
         case .read(let partition, let offset): reads[partition] = offset
         case .stopReading(let partition): reads[partition] = nil
-        case .check, .askInputEnds: break
+        case .check, .askInputEnds, .load: break
         case .writeLogLine(let remark):
             if remark.level == .error {
                 throw FuzzFailure("the manager reports an error: \(remark.text)")

@@ -35,7 +35,10 @@ extension ChainLoader {
             forgotten.updateAll { $0.removeAll { $0.state.id != only } }
         }
         var journals = SortedMap<Int32, KnownJournal>()
-        for partition in partitions {
+        // A manager continues from the checkpoints, so it needs all decisions that they rest on.
+        let marked = found.checkpoints.values.flatMap(\.marks.keys).filter { $0.topic == .journal }
+        let others = self.partitions == nil ? [] : marked.map(\.partition)
+        for partition in Set(partitions + others).sorted() {
             let place = TopicPartition(.journal, partition)
             let marks = found.checkpoints.values.compactMap { $0.marks[place] }
             let heads = (snapshots[partition] ?? []).compactMap(\.head)

@@ -34,6 +34,8 @@ package struct Checkpointer: Sendable {
     private struct Draft: Sendable {
         /// By journal partition.
         var offsets: SortedMap<Int32, InputOffsets>
+        /// The partitions of the journal whose ends are not known yet.
+        var asked: Set<Int32>
         var journalEnds: [Int32: Offset] = [:]
         let isFinal: Bool
 
@@ -57,6 +59,18 @@ package struct Checkpointer: Sendable {
     /// Takes a checkpoint that was read from the log.
     mutating func adopt(_ checkpoint: Checkpoint) { newest[checkpoint.partition] = checkpoint }
 
+    /// Takes what a loader has found for a partition, which may be nothing.
+    mutating func replace(of partition: Int32, with loaded: [Checkpoint]) {
+        newest[partition] = loaded.first { $0.partition == partition }
+    }
+
+    /// The manager has considered no input for this journal partition, and stops reading it.
+    mutating func stopAwaiting(_ partition: Int32) {
+        endRequests = endRequests.filter { $0.value.partition != partition }
+        draft?.asked.remove(partition)
+        draft?.journalEnds[partition] = nil
+    }
+
     mutating func release(_ partition: Int32) { draft?.offsets[partition] = nil }
 
     /// - Parameter isFinal: whether the manager is shutting down, and has no decision in flight.
@@ -70,18 +84,18 @@ package struct Checkpointer: Sendable {
         _ reader: ChainReader<some ClusterFold>, isFinal: Bool, now: Duration,
         _ effects: inout LoopEffectBuffer
     ) {
-        guard let header = reader.header else { return }
+        guard reader.header != nil else { return }
         due = now + interval
         var positions = SortedMap<Int32, InputOffsets>()
         for (partition, ownership) in owned where !ownership.positions.isEmpty {
             positions[partition] = ownership.positions
         }
         if positions.isEmpty { return }
-        draft = Draft(offsets: positions, isFinal: isFinal)
+        draft = Draft(offsets: positions, asked: Set(reader.positions.keys), isFinal: isFinal)
         draft?.keepBefore(queuedInputs, reader)
-        for partition in 0..<Int32(header.partitions) {
+        for (partition, read) in reader.positions {
             let token = effects.nextToken()
-            endRequests[token] = (partition, reader.positions[partition] ?? .zero)
+            endRequests[token] = (partition, read)
             effects.append(.askJournalEnd(ask: token, partition: partition))
         }
     }
@@ -91,15 +105,14 @@ package struct Checkpointer: Sendable {
         partition: Int32, read: Offset
     )? {
         guard let request = endRequests.removeValue(forKey: token) else { return nil }
+        draft?.asked.remove(request.partition)
         draft?.journalEnds[request.partition] = end
         return request
     }
 
     /// Whether a checkpoint is in progress, and the journal is read to all requested ends.
     package func canFinish(_ reader: ChainReader<some ClusterFold>) -> Bool {
-        guard let draft, let header = reader.header,
-            draft.journalEnds.count == Int(header.partitions)
-        else { return false }
+        guard let draft, draft.asked.isEmpty else { return false }
         return DeliberateBug.checkpointWithoutFence.isOn
             || draft.journalEnds.allSatisfy { (reader.positions[$0.key] ?? .zero) >= $0.value }
     }

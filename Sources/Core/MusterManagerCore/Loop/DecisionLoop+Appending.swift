@@ -15,32 +15,32 @@ extension DecisionLoop {
     /// Applies a decision to the state ahead, and sends it to the journal, at the latest with `sendOpenRecord`.
     ///
     /// - Returns: the token of the append.
-    mutating func append(_ draft: Decision, _ index: Int) throws(OversizedDecision) -> UInt64 {
+    mutating func append(_ draft: Decision, _ index: Int) throws(OversizedDecision) -> UInt64? {
         var decision = draft
-        decision.cover(upTo: pipelines[index].ledger.consideredOffsets(beyond: ahead(index).next))
+        let covered = reader.clusters.span[index].newest.next
+        decision.cover(upTo: pipelines[index].ledger.consideredOffsets(beyond: covered))
+        let envelope = nextEnvelope(index)
         let limit = settings.recordBytesMax
-        switch decision.encoded(at: nextEnvelope(index)) {
+        switch decision.encoded(at: envelope) {
         case .entry(let entry):
             let room = limit - Self.frameBytesMax
             if entry.count > room {
                 throw OversizedDecision(bytes: entry.count + Self.frameBytesMax, limit: limit)
             }
             if openRecord?.hasRoom(for: entry, limit: room) == false { sendOpenRecord(index) }
-            let envelope = nextEnvelope(index)
-            let token = openRecord?.token ?? effects.nextToken()
-            if openRecord == nil { openRecord = OpenRecord(token: token, envelope) }
+            if openRecord == nil {
+                openRecord = OpenRecord(token: effects.nextToken(), nextEnvelope(index))
+            }
             openRecord?.add(decision, entry: entry, number: envelope.sequence)
             apply(decision, hash: .zero, index)
-            return token
+            return openRecord?.token
         case .record where openRecord != nil:
             // Its bytes name the hash of the open record, which is known only now.
             sendOpenRecord(index)
             return try append(draft, index)
         case .record(let bytes):
             if bytes.count > limit { throw OversizedDecision(bytes: bytes.count, limit: limit) }
-            let (envelope, hash, token) = (
-                nextEnvelope(index), SHA256.hash(of: bytes), effects.nextToken()
-            )
+            let (hash, token) = (SHA256.hash(of: bytes), effects.nextToken())
             apply(decision, hash: hash, index)
             send([decision], bytes, envelope, hash, token: token, index)
             return token
@@ -55,9 +55,9 @@ extension DecisionLoop {
         send(record.decisions, bytes, record.envelope, hash, token: record.token, index)
     }
 
-    @inline(__always)
-    private func nextEnvelope(_ index: Int) -> JournalEnvelope {
-        JournalEnvelope(extending: ahead(index).head, of: reader.clusters.span[index].fold.id)
+    private mutating func nextEnvelope(_ index: Int) -> JournalEnvelope {
+        let state = reader.clusters.span[index].newest
+        return JournalEnvelope(extending: state.head, of: state.id)
     }
 
     private mutating func apply(_ decision: Decision, hash: Hash, _ index: Int) {

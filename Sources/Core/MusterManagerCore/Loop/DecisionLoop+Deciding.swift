@@ -7,7 +7,7 @@ internal import MusterValues
 // decisions. Each decision rests on the state ahead, and is appended without waiting for earlier
 // decisions.
 //
-// A call of a function that is not `mutating` copies the whole loop, so those for each input are inlined.
+// A call of a function that is not `mutating` copies the whole loop, so those for each input are `mutating`.
 
 extension DecisionLoop {
     /// After this number of records from one evaluation, other clusters get their turn.
@@ -27,20 +27,21 @@ extension DecisionLoop {
         sendOpenRecord(index)
     }
 
-    @inline(__always)
-    private func hasRoomForDecision(_ index: Int) -> Bool {
+    private mutating func hasRoomForDecision(_ index: Int) -> Bool {
         pipelines[index].window.hasRoom(limit: settings.windowMax)
     }
 
     // MARK: Inputs
 
     private mutating func considerQueue(_ index: Int) {
+        if pipelines[index].ledger.queue.isEmpty { return }
+        let present = turn(at: pipelines[index].ledger.queue[0].appended, index)
         var taken = 0
         while taken < pipelines[index].ledger.queue.count, hasRoomForDecision(index) {
             let item = pipelines[index].ledger.queue[taken]
             if waitsForHeartbeatHistory(item.input, index) { break }
             taken += 1
-            consider(item, index)
+            consider(item, present, index)
         }
         if taken > 0 {
             pipelines[index].ledger.dequeue(taken)
@@ -51,8 +52,7 @@ extension DecisionLoop {
     /// Whether an input must wait until the heartbeats have been read that existed when this
     /// manager took over. The age of a request is measured against the newest heartbeat. Otherwise
     /// a request that expired while no manager was running would be accepted.
-    @inline(__always)
-    private func waitsForHeartbeatHistory(_ input: Machine.Input, _ index: Int) -> Bool {
+    private mutating func waitsForHeartbeatHistory(_ input: Machine.Input, _ index: Int) -> Bool {
         guard Machine.isRequest(input) else { return false }
         return heartbeats.isBehind
             && owned[reader.clusters.span[index].partition] != nil
@@ -60,22 +60,29 @@ extension DecisionLoop {
 
     /// Considers one input and appends its decision. The input is remembered until an accepted
     /// record or a checkpoint covers it, even if it led to no decision.
-    private mutating func consider(_ item: InputLedger<Machine.Input>.Entry, _ index: Int) {
+    private mutating func consider(
+        _ item: InputLedger<Machine.Input>.Entry, _ present: Turn, _ index: Int
+    ) {
         let covered = reader.clusters.span[index].fold.next[item.position.partition]
         if let covered, item.position.offset < covered { return }
         counts.considered += 1
-        let moment = clock.moment(of: item.appended, after: ahead(index).at, now: now)
+        let decided = reader.clusters.span[index].newest.at
+        let moment = clock.moment(of: item.appended, after: decided, now: now)
         // Only the owner of a cluster keeps its evidence. Another manager may read an input that is in a
         // wrong partition.
         if owned.place(holding: reader.clusters.span[index].partition) != nil {
             let heard = Heard(position: item.position, appended: moment)
-            let urge = pipelines[index].machine.note(item.input, heard, in: ahead(index))
+            let state = reader.clusters.span[index].newest
+            let urge = pipelines[index].machine.note(item.input, heard, in: state)
             pipelines[index].schedule.request(urge)
         }
         var entry = item
-        entry.precedingDecision = openRecord?.token ?? pipelines[index].window.inFlight.last?.token
+        let inFlight = pipelines[index].window.newestToken
+        entry.precedingDecision = openRecord?.token ?? inFlight
         pipelines[index].ledger.markConsidered(item.position)
-        entry.decision = decide(item, turn(at: moment, index), index)
+        var turn = present
+        turn.at = max(moment, decided)
+        entry.decision = decide(item, turn, index)
         pipelines[index].ledger.keepUntilCovered(entry)
     }
 
@@ -108,8 +115,7 @@ extension DecisionLoop {
         }
     }
 
-    @inline(__always)
-    private func turn(at moment: Timestamp, _ index: Int) -> Turn {
+    private mutating func turn(at moment: Timestamp, _ index: Int) -> Turn {
         let at = max(moment, ahead(index).at)
         return Turn(
             at: at, clock: clock.time(now) ?? at, proof: proof, manager: settings.identity,

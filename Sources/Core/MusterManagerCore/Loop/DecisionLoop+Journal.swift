@@ -11,6 +11,7 @@ internal import MusterValues
 extension DecisionLoop {
     mutating func readJournal(_ batch: RecordBatch) {
         let partition = batch.partition.partition
+        guard followed.isFollowed(partition) else { return }
         let end = owned.look(partition) { $0.journalEnd } ?? nil
         for index in batch.indices {
             let record = batch[index]
@@ -136,7 +137,7 @@ extension DecisionLoop {
 
     // MARK: Reset
 
-    private mutating func discardDecisionsInFlight(_ index: Int) {
+    mutating func discardDecisionsInFlight(_ index: Int) {
         for entry in pipelines[index].window.inFlight {
             pipelinesByDecisionToken[entry.token] = nil
         }
@@ -188,7 +189,7 @@ extension DecisionLoop {
             owned, queuedInputs: queued, reader, isFinal: isFinal, now: now, &effects)
     }
 
-    private mutating func finishCheckpointIfRead() {
+    mutating func finishCheckpointIfRead() {
         guard checkpointer.canFinish(reader) else { return }
         let unfinished =
             pipelines.flatMap { $0.ledger.unfinishedInputs(given: $0.window) }

@@ -12,7 +12,10 @@ extension DecisionLoop {
             effects.log(.notice, "another manager takes over partition \(partition)")
         }
         if isStopping { return }
-        for partition in partitions.sorted() where owned[partition] == nil {
+        followed.assign(partitions)
+        followNeededPartitions()
+        for partition in partitions.sorted()
+        where owned[partition] == nil && followed.isFollowed(partition) {
             let token = effects.nextToken()
             let clusters = reader.clusters.filter { $0.partition == partition }.map(\.fold)
             let history = NeededHeartbeats(
@@ -75,9 +78,8 @@ extension DecisionLoop {
             .warning,
             "the manager did not run for \(pause.milliseconds) ms; it reads the missed "
                 + "heartbeats first")
-        let own = Set(owned.keys)
-        for partition in own.sorted() { release(partition) }
-        assign(own)
+        for partition in owned.keys { release(partition) }
+        assign(followed.assigned)
     }
 
     mutating func beginReading(_ beginning: TakeoverOffsets) {

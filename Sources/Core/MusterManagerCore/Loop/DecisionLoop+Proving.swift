@@ -8,14 +8,12 @@ extension DecisionLoop {
     /// The shortest lease for which this manager writes probes; nil if it writes none.
     package var leaseToProve: Duration? { isStopping ? nil : proofNeeds.shortestLease }
 
-    @inline(__always)
     package var proof: LogProof {
         var proof = LogProof(readUntil: readUntil)
         proof.gaps = gaps.all
         return proof
     }
 
-    @inline(__always)
     private var readUntil: Timestamp {
         guard let provenAt = probes.provenAt, let time = clock.time(now) else { return .zero }
         return time - (now - provenAt)

@@ -52,6 +52,7 @@ extension DecisionLoop {
         // The records are read again when fewer inputs wait.
         if isReadingPaused { return }
         let records = (decoded ?? DecodedInputs(batch, inputs)).records
+        guard followsClusters(of: records, from: journalPartition) else { return }
         let backlogEnd = ownership.backlog[partition]
         var isFirst = true
         for index in batch.indices {
@@ -134,10 +135,9 @@ extension DecisionLoop {
             return
         }
         isReadingPaused.toggle()
+        guard isReadingPaused else { return readInputsAgain() }
         for (_, ownership) in owned {
-            for (topic, position) in ownership.positions {
-                effects.append(isReadingPaused ? .stopReading(topic) : .read(topic, from: position))
-            }
+            for topic in ownership.positions.keys { effects.append(.stopReading(topic)) }
         }
     }
 

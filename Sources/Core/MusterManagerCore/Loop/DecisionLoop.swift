@@ -22,6 +22,7 @@ package import MusterValues
 /// |---|---|
 /// | `ClusterAgenda` | Which cluster gets the next turn? |
 /// | `OpenRecord` | Which decisions of this turn share a record? |
+/// | `FollowedPartitions` | Which partitions of the journal have to be folded? |
 /// | `OwnedPartition` | How far has the takeover of a partition come? |
 /// | `HeartbeatCursors`, `InputBarrier` | May any heartbeat or input be unread? |
 /// | `LogProbes`, `LogGaps`, `ProofNeeds` | When has the log worked, and which clusters have to know? |
@@ -67,6 +68,7 @@ package struct DecisionLoop<Decoder: InputDecoder> {
     var effects = LoopEffectBuffer()
     var agenda = ClusterAgenda()
     var owned = SortedMap<Int32, OwnedPartition>()
+    var followed = FollowedPartitions()
     var heartbeats = HeartbeatCursors()
     var probes = LogProbes()
     var gaps = LogGaps()
@@ -89,6 +91,8 @@ package struct DecisionLoop<Decoder: InputDecoder> {
     var earliestDeadline: Timestamp?
     /// Whether reading is paused because too many inputs wait.
     var isReadingPaused = false
+    /// Whether inputs were passed over until a partition of the journal is loaded.
+    var hasPutOffInputs = false
     var isStopping = false
     var hasEnded = false
     package internal(set) var counts = LoopCounts()
@@ -155,6 +159,8 @@ package struct DecisionLoop<Decoder: InputDecoder> {
         case .appendFailed(let token, let error): handleFailedAppend(token, error)
         case .journalEnd(let token, let end): handleJournalEnd(end, token: token)
         case .assigned(let partitions): assign(partitions)
+        case .loaded(let journal):
+            if let journal = journal as? LoadedJournal<State> { adopt(journal) }
         case .began(let beginning): beginReading(beginning)
         case .outOfRange(let position, let kept): handleOffsetOutOfRange(position, kept)
         case .heartbeatEnds(let ends): expectHeartbeats(upTo: ends)
@@ -261,7 +267,7 @@ package struct DecisionLoop<Decoder: InputDecoder> {
     /// The state that decisions are based on: the confirmed state plus the decisions in flight.
     @inline(__always)
     package func ahead(_ index: Int) -> State {
-        reader.clusters.span[index].ahead ?? reader.clusters.span[index].fold
+        reader.clusters.span[index].newest
     }
 
     /// The lease of a cluster.

@@ -49,6 +49,9 @@ package struct DecisionWindow: Sendable {
 
     package init() {}
 
+    /// Nil if no record is in flight.
+    var newestToken: UInt64? { inFlight.last?.token }
+
     var isResetting: Bool {
         if case .none = reset { return false }
         return true

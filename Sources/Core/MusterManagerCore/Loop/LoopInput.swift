@@ -15,6 +15,8 @@ package enum LoopInput: Sendable {
     case journalEnd(ask: UInt64, Offset)
     /// All partitions that this manager is to work on.
     case assigned(Set<Int32>)
+    /// The answer to `load`: a `LoadedJournal`.
+    indirect case loaded(any Sendable)
     /// The answer to `begin`: where the inputs of a partition are.
     indirect case began(TakeoverOffsets)
     /// Retention deleted inputs before they were read, or the partition ends before the position.
@@ -72,6 +74,8 @@ package enum LoopEffect: Sendable {
     case askJournalEnd(ask: UInt64, partition: Int32)
     /// Ask the log where the facts and requests of a journal partition end.
     case askInputEnds(partition: Int32)
+    /// Fold these partitions of the journal, which the loop has dropped.
+    case load(Set<Int32>)
     /// Find the inputs of a partition.
     case begin(Takeover)
     /// Read a partition from this offset, even if it is already being read.

@@ -22,6 +22,8 @@ package struct ManagerSettings: Sendable {
     package var processPauseMin: Duration = .seconds(2)
     /// Whether the driver regularly gives `LoopInput.heartbeatEnds`, and answers `askInputEnds`.
     package var driverReportsPartitionEnds = false
+    /// Whether the driver answers `load`. Otherwise the loop follows the whole journal.
+    package var driverLoadsPartitions = false
     /// Whether views also change by what was heard. See `StateMachine.nodesWithNewViews`.
     package var publishesSyncState = false
     /// Whether removal delays of less than a minute are accepted, for tests and demonstrations.

@@ -5,8 +5,8 @@ package import MusterValues
 
 /// How far has the takeover of a journal partition come, and where are its inputs read?
 ///
-/// Ownership only avoids double work: the journal's hash chain keeps two owners safe. Every manager
-/// reads the whole journal, so a takeover loads no state.
+/// Ownership only avoids double work: the journal's hash chain keeps two owners safe. A takeover begins
+/// when the states of the partition are loaded: see `FollowedPartitions`.
 ///
 /// ```
 /// assigned ──beginReading──► reading ──journal read──► publishing ──backlog read──► caught up

@@ -12,10 +12,12 @@ package struct JournalCreator {
     private let partitions: Int32
     private let replication: Int32?
 
-    /// - Parameter replication: the replication factor of new topics; nil leaves it to the brokers.
-    package init(log: any EventLog, partitions: Int32, replication: Int32? = nil) {
+    /// - Parameters:
+    ///   - partitions: nil for the usual number.
+    ///   - replication: the replication factor of new topics; nil leaves it to the brokers.
+    package init(log: any EventLog, partitions: Int32?, replication: Int32? = nil) {
         self.log = log
-        self.partitions = partitions
+        self.partitions = partitions ?? log.usualPartitionCount
         self.replication = replication
     }
 

@@ -4,8 +4,8 @@ package import MusterValues
 
 /// How a manager is run.
 package struct ManagerOptions: Sendable {
-    /// The number of partitions of a new log.
-    package var partitions: Int32 = 4
+    /// The number of partitions of a new log; nil for the usual number.
+    package var partitions: Int32?
     /// How many brokers store each record of a new log; nil leaves this to the brokers.
     package var replication: Int32?
     /// The managers of one group divide the partitions among themselves.

@@ -105,6 +105,7 @@ package struct ManagerRun<Decoder: InputDecoder>: Sendable {
         var settings = ManagerSettings(identity: identity)
         settings.allowsShortRemovalDelay = options.allowsShortRemovalDelay
         settings.driverReportsPartitionEnds = true
+        settings.driverLoadsPartitions = true
         settings.publishesSyncState = true
         settings.checkpointInterval = options.checkpointInterval
         let loop = DecisionLoop<Decoder>(
@@ -146,7 +147,18 @@ package struct ManagerRun<Decoder: InputDecoder>: Sendable {
         }
         if request.cause == nil { options.onReady() }
         onSession()
-        return try await session.work(loop, as: "\(identity.id)")
+        return try await session.work(loop, as: "\(identity.id)") { try await load($0, identity) }
+    }
+
+    /// Loads partitions that a session has dropped, with the same checks as at its start.
+    private func load(_ partitions: Set<Int32>, _ identity: ManagerIdentity) async throws
+        -> LoadedJournal<State>
+    {
+        let projection = try await ChainProjection<State>.forManager(
+            of: log, partitions: partitions)
+        let recorder = LossRecorder<State>(log: log, identity: identity, logger: logger)
+        try await recorder.record(projection.misplacedRecords, now: projection.newest ?? .zero)
+        return LoadedJournal(projection)
     }
 }
 

@@ -47,6 +47,9 @@ final class ManagerSession: Sendable {
         }
     }
 
+    /// Gives the `LoadedJournal` of some partitions.
+    typealias Loader = @Sendable (Set<Int32>) async throws -> any Sendable
+
     /// How the session ended.
     enum Outcome {
         case ended
@@ -73,7 +76,9 @@ final class ManagerSession: Sendable {
 
     static var now: Duration { .nanoseconds(SystemClock.bootNanoseconds()) }
 
-    func work<Decoder>(_ loop: DecisionLoop<Decoder>, as member: String) async throws -> Outcome {
+    func work<Decoder>(_ loop: DecisionLoop<Decoder>, as member: String, load: @escaping Loader)
+        async throws -> Outcome
+    {
         try await withThrowingTaskGroup(of: Void.self) { tasks in
             defer {
                 shutdownRequested.open()
@@ -88,7 +93,7 @@ final class ManagerSession: Sendable {
             tasks.addTask { await self.healthMonitor.run() }
             tasks.addTask { await self.healthMonitor.logFaults() }
             tasks.addTask { await self.presence.run() }
-            let outcome = try await drive(loop)
+            let outcome = try await drive(loop, load)
             await appender.drain()
             await reader.close()
             return outcome
@@ -272,7 +277,9 @@ final class ManagerSession: Sendable {
 
     // MARK: The loop
 
-    private func drive(_ start: DecisionLoop<some InputDecoder>) async throws -> Outcome {
+    private func drive(_ start: DecisionLoop<some InputDecoder>, _ load: @escaping Loader)
+        async throws -> Outcome
+    {
         var loop = start
         var outcome: Outcome?
         var (nextPaceCheck, allClustersAllowPauses) = (Self.now, false)
@@ -290,14 +297,14 @@ final class ManagerSession: Sendable {
                         inputs.append(input)
                         // What is decided from one batch is appended before the next is considered.
                         guard message.hasRecords else { continue }
-                        try perform(loop.handle(inputs, now: Self.now), &tasks, &outcome)
+                        try perform(loop.handle(inputs, now: Self.now), load, &tasks, &outcome)
                         inputs = []
                     case .restart(let reason):
-                        try perform([.restart(reason: reason)], &tasks, &outcome)
+                        try perform([.restart(reason: reason)], load, &tasks, &outcome)
                     case .failed(let error): throw ManagerError.log(error)
                     }
                 }
-                try perform(loop.handle(inputs, now: Self.now), &tasks, &outcome)
+                try perform(loop.handle(inputs, now: Self.now), load, &tasks, &outcome)
                 options.onTurn(loop.counts, loop.partitionCount)
                 options.onStates?(loop.reader.fold(of:))
                 if Self.now >= nextPaceCheck {
@@ -319,7 +326,8 @@ final class ManagerSession: Sendable {
     }
 
     private func perform(
-        _ effects: [LoopEffect], _ tasks: inout ThrowingDiscardingTaskGroup<any Error>,
+        _ effects: [LoopEffect], _ load: @escaping Loader,
+        _ tasks: inout ThrowingDiscardingTaskGroup<any Error>,
         _ outcome: inout Outcome?
     ) throws {
         var requests: [Takeover] = []
@@ -330,6 +338,7 @@ final class ManagerSession: Sendable {
             case .askJournalEnd(let ask, let partition):
                 tasks.addTask { await self.fetchJournalEnd(ask, partition) }
             case .askInputEnds(let partition): tasks.addTask { await self.askInputEnds(partition) }
+            case .load(let partitions): tasks.addTask { await self.load(partitions, with: load) }
             case .begin(let takeover): requests.append(takeover)
             case .read(let partition, let offset): reader.assign(partition, from: offset)
             case .stopReading(let partition): reader.unassign(partition)
@@ -413,6 +422,20 @@ final class ManagerSession: Sendable {
             mailbox.send(
                 .restart("the record at offset \(position.offset) of the journal has changed"))
         }
+    }
+
+    private func load(_ partitions: Set<Int32>, with loader: Loader) async {
+        let answer = await retryingUntilAnswered("reading the journal") { () -> Message in
+            do {
+                return .input(.loaded(try await loader(partitions)))
+            } catch let error as LogError {
+                throw error
+            } catch {
+                // A new session meets the error again, and reports it as at the start.
+                return .restart("\(error)")
+            }
+        }
+        if let answer { mailbox.send(answer) }
     }
 
     private func begin(_ requests: [Takeover]) async {

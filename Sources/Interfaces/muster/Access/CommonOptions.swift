@@ -34,7 +34,8 @@ enum CommonOptions {
         isSetting: true)
     static let partitions = CommandOption(
         "partitions", value: "COUNT", .number(1...1024),
-        "the number of partitions of each topic in a new log", default: "4", isSetting: true)
+        "the number of partitions of each topic in a new log; default: 12 on Kafka, 4 on SQLite",
+        isSetting: true)
     static let replication = CommandOption(
         "replication", value: "COUNT", .number(1...32),
         "the number of replicas of each record in a new log; default: 3 if there are so many brokers",

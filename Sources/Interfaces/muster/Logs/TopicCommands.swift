@@ -41,11 +41,11 @@ enum TopicCommands {
         options: [CommonOptions.partitions, CommonOptions.replication],
         exitCodes: [.conflict, .notPermitted], result: topics
     ) { call in
-        let partitions = Int32(clamping: call.number("partitions") ?? 4)
+        let partitions = call.number("partitions").map { Int32(clamping: $0) }
         let replication = try call.replication()
         try await call.withLog(for: .write) { log in
-            if let found = try await log.journalPartitionCount(), found != partitions,
-                call.configuration["partitions"].origin != .builtIn
+            if let partitions, let found = try await log.journalPartitionCount(),
+                found != partitions
             {
                 throw CommandError(
                     .conflict,

@@ -90,7 +90,7 @@ enum ManagerCommand {
         -> ManagerOptions
     {
         var options = ManagerOptions()
-        options.partitions = Int32(clamping: call.number("partitions") ?? 4)
+        options.partitions = call.number("partitions").map { Int32(clamping: $0) }
         options.replication = try call.replication()
         options.group = call.text("manager-group") ?? options.group
         options.checkpointInterval =

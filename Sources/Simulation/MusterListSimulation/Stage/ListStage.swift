@@ -128,6 +128,7 @@ package final class ListStage {
         settings.snapshotEvery = options.snapshotEvery
         settings.allowsShortRemovalDelay = true
         settings.driverReportsPartitionEnds = true
+        settings.driverLoadsPartitions = true
         settings.publishesSyncState = true
         let process = try await ManagerProcess(settings, on: log, at: now)
         managers[number] = process

@@ -99,7 +99,7 @@ final class ManagerProcess {
                 tell(line.text)
             case .restart(let reason), .halt(let reason): throw ListBreach(.manager, reason)
             case .ended: hasEnded = true
-            case .askJournalEnd, .askInputEnds, .begin, .check:
+            case .askJournalEnd, .askInputEnds, .load, .begin, .check:
                 if let log { try answer(effect, from: log) } else { effects.append(effect) }
             }
         }
@@ -115,6 +115,7 @@ final class ManagerProcess {
             inbox.append(.journalEnd(ask: ask, log.end(of: TopicPartition(.journal, partition))))
         case .askInputEnds(let partition):
             inbox.append(.inputEnds(log.ends(of: inputs(partition)), asked: partition))
+        case .load(let partitions): inbox.append(.loaded(try Self.fold(partitions, of: log)))
         case .begin(let takeover):
             let read = inputs(takeover.partition) + log.partitions(of: .heartbeats)
             inbox.append(.began(log.offsets(for: takeover, inputs: read)))
@@ -124,5 +125,33 @@ final class ManagerProcess {
             }
         case .append, .read, .stopReading, .writeLogLine, .restart, .halt, .ended: break
         }
+    }
+
+    /// A turn cannot wait for a `ChainLoader`. Without snapshots, the states are the same.
+    private static func fold(_ partitions: Set<Int32>, of log: SimulatedLog) throws(ListBreach)
+        -> LoadedJournal<AnyCluster>
+    {
+        var projection = Projection()
+        projection.reader.decoding.isForPeople = false
+        for partition in partitions.sorted() {
+            let (journal, snapshots) = (
+                TopicPartition(.journal, partition), TopicPartition(.snapshots, partition)
+            )
+            let checkpoint = log.records[snapshots]?.last {
+                $0.key == Checkpoint.key(of: partition)
+            }
+            do {
+                try projection.read(
+                    .copying(log.records[journal] ?? [], of: journal), observer: .init())
+                guard let checkpoint, let value = checkpoint.value else { continue }
+                projection.checkpoints.append(
+                    try value.withUnsafeBytes {
+                        try Checkpoint($0, headers: checkpoint.headers, reader: JSONReader())
+                    })
+            } catch {
+                throw ListBreach(.manager, "partition \(partition) cannot be loaded: \(error)")
+            }
+        }
+        return LoadedJournal(projection)
     }
 }

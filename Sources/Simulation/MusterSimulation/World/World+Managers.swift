@@ -191,8 +191,8 @@ extension World {
             managers[index].reads[partition] = offset
             wakeManager(index, in: .milliseconds(1))
         case .stopReading(let partition): managers[index].reads[partition] = nil
-        // No transaction hides inputs here, so the loop does not ask.
-        case .askInputEnds: break
+        // No transaction hides inputs here, and the loop follows the whole journal. So it does not ask.
+        case .askInputEnds, .load: break
         case .check(let position, let hash):
             let value = log.record(at: position)?.value ?? []
             if SHA256.hash(of: value) != hash {
