@@ -86,15 +86,13 @@ package struct ChainLoader<State: ClusterFold> {
     private func beginWithSnapshots(
         _ log: any EventLog, _ partitions: [Int32], _ projection: inout Projection
     ) async throws {
-        var whole = projection
-        try await readSnapshots(log, partitions, &projection)
-        guard let only = projection.only, projection.reader.index(of: only) == nil else { return }
-        whole.only = nil
-        if projection.hasLeftOutClusters {
-            projection = whole
-            try await readSnapshots(log, partitions, &projection)
+        if let only = projection.only {
+            var narrow = projection
+            try await readSnapshots(log, partitions, &narrow)
+            if narrow.reader.index(of: only) != nil { return projection = narrow }
+            projection.only = nil
         }
-        projection.only = nil
+        try await readSnapshots(log, partitions, &projection)
     }
 
     private func readJournal(

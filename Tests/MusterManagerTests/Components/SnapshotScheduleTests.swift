@@ -48,6 +48,27 @@ struct SnapshotScheduleTests {
         #expect(schedule.makeDueSnapshots(of: 0, reader, isStopping: false).count == 1)
     }
 
+    @Test mutating func `many decisions of a neighbour in few records make a changed cluster due`()
+        throws
+    {
+        func dueCount(own: UInt64, neighbour: UInt64) throws -> Int {
+            var state = ComponentSamples.state
+            state.head.sequence = SequenceNumber(own)
+            var reader = try ComponentSamples.reader(with: state)
+            (state.id, state.head.sequence) = (
+                ClusterID(unchecked: "shop"), SequenceNumber(neighbour)
+            )
+            reader.take(AnyCluster(state), headOffset: Offset(1), from: Offset(2))
+            return schedule.makeDueSnapshots(of: 0, reader, isStopping: false).count {
+                $0.index == 0
+            }
+        }
+        #expect(try dueCount(own: 1, neighbour: 1) == 1)
+        #expect(try dueCount(own: 2, neighbour: 9000) == 0)
+        #expect(try dueCount(own: 2, neighbour: 11_000) == 1)
+        #expect(try dueCount(own: 2, neighbour: 90_000) == 0)
+    }
+
     @Test mutating func `the first snapshot is made again only if it has failed`() throws {
         let reader = try ComponentSamples.reader()
         #expect(schedule.makeDueSnapshots(of: 0, reader, isStopping: false).count == 1)

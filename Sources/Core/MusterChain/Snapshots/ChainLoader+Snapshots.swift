@@ -23,16 +23,15 @@ extension ChainLoader {
         }
         var forgotten = SortedMap<Int32, [Snapshot]>()
         for (partition, checkpoint) in found.checkpoints {
-            snapshots.update(partition) {
-                forgotten[partition] = UnchangedSnapshots.advance(&$0, by: checkpoint)
+            let hasOthers = checkpoint.clusters.contains { $0 != projection.only ?? $0 }
+            if hasOthers { projection.hasLeftOutClusters = true }
+            snapshots.update(partition) { own in
+                if projection.only == nil {
+                    forgotten[partition] = UnchangedSnapshots.advance(all: &own, by: checkpoint)
+                } else {
+                    UnchangedSnapshots.advance(&own[0], by: checkpoint)
+                }
             }
-        }
-        if let only = projection.only {
-            // The digests have been compared, and nothing else needs the heads of the other clusters.
-            projection.hasLeftOutClusters = found.snapshots.keys.contains { $0 != only }
-            found.snapshots = found.snapshots.filter { $0.key == only }
-            snapshots.updateAll { $0.removeAll { $0.state.id != only } }
-            forgotten.updateAll { $0.removeAll { $0.state.id != only } }
         }
         var journals = SortedMap<Int32, KnownJournal>()
         // A manager continues from the checkpoints, so it needs all decisions that they rest on.

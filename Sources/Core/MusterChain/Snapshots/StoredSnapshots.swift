@@ -10,36 +10,28 @@ struct StoredSnapshots<State: ClusterFold> {
     /// Whose states are read. That is nearly all of the work.
     enum Choice {
         case all
-        /// The snapshots of the other clusters have only their names, heads and offsets.
         case only(ClusterID)
         case none
     }
 
     /// There may be many, in no order: sorted once they are all known.
-    var snapshots: [ClusterID: Snapshot] = [:]
+    private(set) var snapshots: [ClusterID: Snapshot] = [:]
     private(set) var checkpoints = SortedMap<Int32, Checkpoint>()
     /// When each checkpoint was written.
     private var checkpointTimes = SortedMap<Int32, Timestamp>()
     private let choice: Choice
-    /// The key of the one cluster whose state is read; nil for the other choices.
-    private var onlyKey: [UInt8]?
 
     /// So many versions of a key are tried, the newest first.
     private static var versionsMax: Int { 4 }
     private static var checkpointPrefix: String.UTF8View { "p/".utf8 }
 
-    init(_ choice: Choice) {
-        self.choice = choice
-        if case .only(let cluster) = choice { onlyKey = Snapshot.key(of: cluster) }
-    }
+    init(_ choice: Choice) { self.choice = choice }
 
     /// Adds the records of a partition.
     mutating func read(_ partition: Int32, of log: any EventLog) async throws {
         // Until the topic is compacted, it has many versions of a key, and snapshots are large.
         var versions: [[UInt8]?: [LogRecord]] = [:]
-        // What is missing is folded from the journal.
-        _ = try await log.eachRecord(of: TopicPartition(.snapshots, partition)) { batch, index in
-            guard let record = neededPart(of: batch, index) else { return }
+        try await eachChosenRecord(of: TopicPartition(.snapshots, partition), log) { record in
             if versions[record.key]?.count == Self.versionsMax {
                 versions[record.key]?.removeFirst()
             }
@@ -83,19 +75,24 @@ struct StoredSnapshots<State: ClusterFold> {
         return checkpoint?.foldVersion == Checkpoint.foldVersionOfProgram ? checkpoint : nil
     }
 
-    /// A copy of as much of a record as the choice needs; nil if it needs nothing.
-    private func neededPart(of batch: RecordBatch, _ index: Int) -> LogRecord? {
-        let view = batch[index]
-        if view.key?.starts(with: Self.checkpointPrefix) == true { return batch.record(at: index) }
-        if case .none = choice { return nil }
-        let key = view.key.map { [UInt8]($0) }
-        if needsState(key) { return batch.record(at: index, withHeaders: false) }
-        return LogRecord(
-            position: Position(batch.partition, view.offset), appended: view.appended, key: key,
-            headers: [], value: view.value.flatMap(SnapshotOutline.json))
+    private func eachChosenRecord(
+        of place: TopicPartition, _ log: any EventLog, _ body: (LogRecord) -> Void
+    ) async throws {
+        var onlyKey: [UInt8]?
+        if case .only(let cluster) = choice { onlyKey = Snapshot.key(of: cluster) }
+        // What is missing is folded from the journal.
+        _ = try await log.eachRecord(of: place) { batch, index in
+            let key = batch[index].key
+            if key?.starts(with: Self.checkpointPrefix) == true {
+                return body(batch.record(at: index))
+            }
+            switch choice {
+            case .none: return
+            case .only where key?.elementsEqual(onlyKey ?? []) != true: return
+            case .only, .all: body(batch.record(at: index, withHeaders: false))
+            }
+        }
     }
-
-    private func needsState(_ key: [UInt8]?) -> Bool { onlyKey == nil || key == onlyKey }
 
     /// - Returns: whether the record has a usable checkpoint or snapshot.
     private mutating func take(_ record: LogRecord, _ json: JSONReader) -> Bool {
@@ -106,21 +103,11 @@ struct StoredSnapshots<State: ClusterFold> {
             return true
         }
         // The same applies to a snapshot: its cluster is folded from the journal.
-        guard let snapshot = snapshot(in: record, json),
-            snapshot.foldVersion == Checkpoint.foldVersionOfProgram
+        guard let snapshot = record.value.flatMap({ Snapshot(stored: $0, json) }),
+            snapshot.foldVersion == Checkpoint.foldVersionOfProgram, snapshot.state.isConsistent
         else { return false }
+        if case .only(let cluster) = choice, snapshot.state.id != cluster { return false }
         snapshots[snapshot.state.id] = snapshot
         return true
-    }
-
-    private func snapshot(in record: LogRecord, _ json: JSONReader) -> Snapshot? {
-        guard let value = record.value else { return nil }
-        if needsState(record.key) {
-            return Snapshot(stored: value, json).flatMap { $0.state.isConsistent ? $0 : nil }
-        }
-        // Under a wrong key, an outline must not pass for the state that is wanted.
-        return Snapshot(outline: value, json).flatMap {
-            Snapshot.key(of: $0.state.id) == onlyKey ? nil : $0
-        }
     }
 }

@@ -25,21 +25,6 @@ package enum Zstd {
         Int(exactly: ZSTD_getFrameContentSize(frame, frame.count))
     }
 
-    /// At most the first `count` bytes of the content; nil if the bytes are no frame. The checksum is not read.
-    static func start(of frame: UnsafeRawBufferPointer, count: Int) -> [UInt8]? {
-        guard Int(exactly: ZSTD_getFrameContentSize(frame.baseAddress, frame.count)) != nil else {
-            return nil
-        }
-        let context = ZSTD_createDCtx()
-        defer { ZSTD_freeDCtx(context) }
-        return [UInt8](unsafeUninitializedCapacity: count) { out, written in
-            var input = ZSTD_inBuffer(src: frame.baseAddress, size: frame.count, pos: 0)
-            var output = ZSTD_outBuffer(dst: out.baseAddress, size: count, pos: 0)
-            let hasFailed = ZSTD_isError(ZSTD_decompressStream(context, &output, &input)) != 0
-            written = hasFailed ? 0 : output.pos
-        }
-    }
-
     /// The content of a frame; nil if it is damaged, or has another size.
     package static func decompress(_ frame: ArraySlice<UInt8>, size: Int) -> [UInt8]? {
         var isWhole = false

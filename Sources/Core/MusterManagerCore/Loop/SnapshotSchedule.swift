@@ -12,6 +12,9 @@ package import MusterValues
 /// 1,000 records in its journal partition, and a forgotten cluster at once. An unchanged cluster gets
 /// one after 100,000 records. That limits the reading if a snapshot of another one is lost.
 ///
+/// A record of a list holds many decisions. So a changed cluster is also due after ten times its distance in
+/// decisions of the partition, which its readers would have to pass over.
+///
 /// A few decisions about many groups can be larger than the whole state. So a cluster with many
 /// groups also gets a snapshot when its new decisions have a megabyte, and more bytes than its last snapshot.
 package struct SnapshotSchedule: Sendable {
@@ -28,12 +31,14 @@ package struct SnapshotSchedule: Sendable {
         let head: Head
         let isForgotten: Bool
         let journalOffset: Offset
+        /// How many decisions the journal partition had.
+        let decisionCount: UInt64
         /// How many bytes of decisions make the next snapshot due.
         var bytesUntilDue: Int
     }
 
     /// A reader with the snapshots of these clusters may start at this offset.
-    /// `unchanged` is the digest of `UnchangedSnapshots`.
+    /// `unchanged` is the statement of `UnchangedSnapshots`.
     package typealias Coverage = (journalOffset: Offset, clusters: [ClusterID], unchanged: [UInt8]?)
 
     package init(interval: UInt64) { self.interval = interval }
@@ -55,6 +60,9 @@ package struct SnapshotSchedule: Sendable {
         // With many clusters, there would otherwise be more snapshots than decisions.
         let distanceMin =
             4 * UInt64(reader.clusters.count { $0.partition == partition && $0.fold.isKept })
+        let decisionCount = reader.clusters.reduce(0) {
+            $0 &+ ($1.partition == partition ? $1.fold.head.sequence.value : 0)
+        }
         for index in reader.clusters.indices
         where reader.clusters.span[index].partition == partition {
             if let tried = oversizedAt[index], position.value < tried.value + interval { continue }
@@ -71,7 +79,8 @@ package struct SnapshotSchedule: Sendable {
                 // One record can hold many decisions.
                 let decisionsSince =
                     reader.clusters.span[index].fold.head.sequence.value - mark.head.sequence.value
-                if max(recordsSince, decisionsSince) < distance, !isUrgent { continue }
+                let passedOver = hasChanged ? (decisionCount &- mark.decisionCount) / 10 : 0
+                if max(recordsSince, decisionsSince, passedOver) < distance, !isUrgent { continue }
             }
             let cluster = reader.clusters[index]
             guard cluster.stopped == nil, cluster.headOffset != nil else { continue }
@@ -81,7 +90,7 @@ package struct SnapshotSchedule: Sendable {
             let record = snapshot.recordThatFits().map { NewRecord($0, partition) }
             let mark = Mark(
                 head: cluster.fold.head, isForgotten: !cluster.fold.isKept,
-                journalOffset: position,
+                journalOffset: position, decisionCount: decisionCount,
                 bytesUntilDue: max(Self.decidedBytesMin, record?.bytes ?? 0))
             if record != nil { newest[index] = mark }
             oversizedAt[index] = record == nil ? position : nil
@@ -97,20 +106,22 @@ package struct SnapshotSchedule: Sendable {
     package func coverage(of partition: Int32, _ reader: ChainReader<some ManagedState>)
         -> Coverage?
     {
-        var marks: [(cluster: ClusterID, mark: Mark)] = []
+        var marks: [(cluster: ClusterID, mark: Mark, end: Offset)] = []
         var starts: [Offset] = []
+        let position = reader.positions[partition] ?? .zero
         for (index, cluster) in reader.clusters.enumerated()
         where cluster.partition == partition && cluster.headOffset != nil {
             guard let mark = newest[index] else { return nil }
-            marks.append((cluster.fold.id, mark))
             let isUnchanged =
                 mark.head == cluster.fold.head && cluster.stopped == nil
                 && cluster.cut.offset == nil
+            marks.append((cluster.fold.id, mark, isUnchanged ? mark.journalOffset : position))
             if !isUnchanged { starts.append(mark.journalOffset) }
         }
         guard let offset = starts.min() ?? marks.map(\.mark.journalOffset).max() else { return nil }
         marks.sort { $0.cluster < $1.cluster }
         let heads = marks.map(\.mark).filter { $0.journalOffset < offset }.map(\.head.hash)
-        return (offset, marks.map(\.cluster), UnchangedSnapshots.digest(ofHeads: heads))
+        let unchanged = UnchangedSnapshots.statement(heads: heads, ends: marks.map(\.end))
+        return (offset, marks.map(\.cluster), unchanged)
     }
 }
