@@ -233,7 +233,8 @@ let suites = [
     tests(
         "MusterManagerTests",
         ["MusterSQLite", "MusterManager", "MusterBacktest", "EmbeddedManager", "MusterList"]),
-    tests("MusterListTests", ["MusterListSimulation", "MusterBackup"], exclude: ["testdata"]),
+    tests(
+        "MusterListTests", results, ["MusterListSimulation", "MusterBackup"], exclude: ["testdata"]),
     tests("MusterAgentTests", ["MusterAgent", "MusterEtcd", "MusterKraft"]),
     tests("MusterRabbitTests", ["MusterAgent", "MusterRabbit"]),
     tests(

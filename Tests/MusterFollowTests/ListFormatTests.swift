@@ -20,7 +20,9 @@ struct ListFormatTests {
     }
 
     private func endpoints(_ records: [ListMemberRecord]) -> Endpoints {
-        Endpoints(ListMemberRecord.membership(of: records, in: ClusterID(unchecked: "web")))
+        Endpoints(
+            ListMemberRecord.membership(
+                of: records, records.map(\.shown), in: ClusterID(unchecked: "web")))
     }
 
     private func lines(_ pattern: String, _ records: ListMemberRecord...) throws

@@ -67,6 +67,7 @@ final class ListScript {
             try VersionJudge.judgeMembers(stage.published(cluster))
         }
         try await JournalJudge.judge(stage.log)
+        try await ExcerptCheck.check(stage.log)
         return output.joined(separator: "\n")
     }
 

@@ -44,6 +44,23 @@ struct SQLiteLogTests {
         }
     }
 
+    @Test func `records are found by the start of their keys, unless there are too many`()
+        async throws
+    {
+        try await withTemporaryDirectory { directory in
+            let log = try await SQLiteLog.open(path: directory.appending(path: "muster.db").path())
+            try await log.createTopics(TopicSettings.standard(partitions: 1))
+            let members = TopicPartition(.members, 0)
+            for key in ["web/ü", "web2/a", "web/a", "we/a", "web0", "web/ü"] {
+                _ = try await log.append(NewRecord(members, key: Array(key.utf8), value: [0x31]))
+            }
+            let found = try await log.records(of: members, keyPrefix: "web/", max: 3)
+            #expect(found?.map(\.position.offset.value) == [0, 2, 5])
+            #expect(try await log.records(of: members, keyPrefix: "web/", max: 2) == nil)
+            await log.close()
+        }
+    }
+
     @Test func `another kind of file and a newer log are refused and not changed`() async throws {
         try await withTemporaryDirectory { directory in
             let text = directory.appending(path: "notes.txt")

@@ -1,5 +1,6 @@
 import MusterCommandLine
 import MusterFindings
+import MusterJournal
 import MusterModel
 import MusterViews
 import Testing

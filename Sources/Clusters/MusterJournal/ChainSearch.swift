@@ -146,10 +146,10 @@ package struct ChainSearch {
             if batches.isEmpty { break }
             for batch in batches {
                 for index in batch.indices where batch[index].offset.value < end {
-                    let record = batch.record(at: index, withHeaders: false)
-                    guard let value = record.value, let envelope = JournalEnvelope(of: value),
+                    guard let value = batch[index].value, let envelope = JournalEnvelope(of: value),
                         envelope.cluster == cluster
                     else { continue }
+                    let record = batch.record(at: index, withHeaders: false)
                     links.append(
                         Link(
                             envelope: envelope, hash: SHA256.hash(of: value), record: record))

@@ -79,7 +79,11 @@ package struct ChainWalk {
             let from = end - min(size, end - range.lowerBound.value)
             var records: [LogRecord] = []
             try await query.log.readInPlace(partition, in: Offset(from)..<Offset(end)) {
-                records.append($0.record(at: $1, withHeaders: false))
+                batch, index in
+                // The records of other clusters may be many and large.
+                let envelope = batch[index].value.flatMap { JournalEnvelope(of: $0) }
+                guard envelope?.cluster == state.id else { return }
+                records.append(batch.record(at: index, withHeaders: false))
             }
             found = try HistoryEntry.chained(in: records, upTo: &heads, where: isWanted) + found
             end = from

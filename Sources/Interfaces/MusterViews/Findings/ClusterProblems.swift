@@ -24,7 +24,8 @@ package struct ClusterProblems: Sendable {
     }
 
     /// The same with exactly these nodes.
-    init(examining state: ClusterState, _ evidence: Evidence, now: Timestamp, isAlone: Bool) {
+    package init(examining state: ClusterState, _ evidence: Evidence, now: Timestamp, isAlone: Bool)
+    {
         let snapshot = ClusterSnapshot(state, evidence, now: now)
         let diagnosis = Diagnosis(state, evidence, now: now, healthTime: snapshot.healthTime)
         let named = isAlone ? nil : state.id
