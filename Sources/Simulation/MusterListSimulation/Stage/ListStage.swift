@@ -118,6 +118,11 @@ package final class ListStage {
     /// The numbers of the managers that run.
     package var runningManagers: [Int] { managers.keys.sorted() }
 
+    /// The partitions of the journal that a manager reads.
+    package func followedPartitions(of number: Int) -> [Int32] {
+        (0..<log.width).filter { managers[number]?.isReading(TopicPartition(.journal, $0)) == true }
+    }
+
     /// Starts a manager, which has no partitions yet. The log must not be away.
     package func startManager(_ number: Int) async throws {
         startCount += 1
