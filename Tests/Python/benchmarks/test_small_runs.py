@@ -28,3 +28,10 @@ def test_the_benchmark_of_the_wrapper_prints_figures():
 def test_the_benchmark_of_followers_prints_figures(muster):
     sizes = ("--rounds", 1, "--followers", 2, "--members", 10)
     assert succeed_in_python("benchmarks.follow_figures", muster, *sizes).count(" ms (") == 5
+
+
+@pytest.mark.step("benchmarks-wide", "serving")
+def test_the_wide_benchmark_prints_figures(muster):
+    output = succeed_in_python("benchmarks.wide_figures", muster, "--backend", "SQLite", "--divide", 200)
+    assert len(re.findall(r"(?m)^\| SQLite.* \d+ (?:MB|ms) \|", output)) == 10
+    assert re.search(r"(?m)^\| `why n2` (\| \d+ / \d+ ){3}\|", output)
