@@ -68,7 +68,7 @@ extension DemoStory {
         in log: any EventLog, tell: @escaping @Sendable (StoryLine) -> Void
     ) -> StoryObserver {
         StoryObserver(
-            "demo", of: cluster, in: log, partitions: UInt32(ManagerOptions().partitions),
+            "demo", of: cluster, in: log, partitions: UInt32(log.usualPartitionCount),
             tell: tell)
     }
 

@@ -57,6 +57,9 @@ class MeasuredLog(contextlib.ExitStack):
         self.folder: pathlib.Path = self.enter_context(scratch_folder("muster-wide-"))
         self.url = f"kafka://{broker}/{self.prefix}" if broker else f"sqlite:{self.folder}/muster.db"
         self.environment = {**os.environ, "MUSTER_LOG": self.url, "MUSTER_AS": "bench", "MUSTER_ACCESS": f"{self.folder}/access"}
+        self.begin()
+
+    def begin(self) -> None:
         self.run("topics", "create", "--partitions", "1")
         self.start("manager", self.program, "manager")
         wait_for("the log has a journal", lambda: self.records("journal") > 0)

@@ -35,3 +35,9 @@ def test_the_wide_benchmark_prints_figures(muster):
     output = succeed_in_python("benchmarks.wide_figures", muster, "--backend", "SQLite", "--divide", 200)
     assert len(re.findall(r"(?m)^\| SQLite.* \d+ (?:MB|ms) \|", output)) == 10
     assert re.search(r"(?m)^\| `why n2` (\| \d+ / \d+ ){3}\|", output)
+
+
+@pytest.mark.step("benchmarks-managers", "kafka")
+def test_the_benchmark_of_managers_prints_figures(muster, kafka):
+    output = succeed_in_python("benchmarks.manager_figures", muster, "--divide", 200)
+    assert len(re.findall(r"(?m)^\| .* \| \d", output)) == 12

@@ -112,7 +112,7 @@ enum DevCommand {
             guard call.flag(verbose.name) || outline.withLock({ $0.admits(line) }) else { return }
             stage.tell(line, label: label)
         }
-        let partitions = UInt32(options.partitions)
+        let partitions = UInt32(try await stage.log.journalPartitionCount() ?? 1)
         let isRaft = call.flag("raft") || call.number("replicas") != nil
         let play =
             isRaft
