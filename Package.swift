@@ -287,7 +287,7 @@ func module(
     return .target(
         name: name, dependencies: named(uses), path: "\(root)/\(path)", exclude: exclude,
         swiftSettings: settings(name),
-        linkerSettings: name == "MusterChain" ? [sameSpecializations()] : [])
+        linkerSettings: name == "MusterValues" ? [sameSpecializations()] : [])
 }
 
 /// Each module with `-enable-cmo-everything` exports its specializations of shared code, such as that of

@@ -26,6 +26,11 @@ def lists(count: int, nodes: int) -> Iterator[Event]:
             yield from joins(f"c{number}", range(node, node + 1))
 
 
+def lists_without_data(count: int, nodes: int) -> Iterator[Event]:
+    """Each event gives one command, in whichever order the nodes are read."""
+    return ((kind, cluster, node, more | {"keepsData": False}) for kind, cluster, node, more in lists(count, nodes) if kind == "nodeUp")
+
+
 class Figures:
     def __init__(self, program: pathlib.Path, address: str, divisor: int) -> None:
         self.program, self.address, self.divisor = program, address, divisor
@@ -46,7 +51,8 @@ class Figures:
 
     def shapes(self) -> None:
         self.backlog("50 lists of 2,000", lists(50, self.size(2000)))
-        self.backlog("the same without a key", lists(50, self.size(2000)), keyed=False)
+        self.backlog("the same without data", lists_without_data(50, self.size(2000)))
+        self.backlog("the same without data, and without a key", lists_without_data(50, self.size(2000)), keyed=False)
         self.backlog("one list of 100,000", lists(1, self.size(100_000)))
         self.backlog("5,000 lists of three", lists(self.size(5000), 3))
 

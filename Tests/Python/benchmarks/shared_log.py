@@ -38,16 +38,13 @@ class SharedLog(MeasuredLog):
         wait_for("the managers have equal shares", lambda: shares() == [len(self.partitions) // count] * count, every=0.5)
 
     def send(self, events: Iterable[Event], keyed: bool = True, pause: float = 0) -> int:
-        """Returns their number. Without a key, each node has a partition, so that its own events keep their order."""
+        """Returns their number."""
         run, start, count = uuid.uuid4().hex[:8], time.monotonic(), 0
         for count, (kind, cluster, node, more) in enumerate(events, 1):
             event = {"specversion": "1.0", "id": f"{run}-{count}", "source": "/bench", "type": f"muster.{kind}.v1",
                      "data": {"cluster": cluster, "node": node, **more}}
             topic = f"{self.prefix}.{'heartbeats' if kind == 'heartbeat' else 'events'}"
-            if keyed:
-                self.producer.produce(topic, json.dumps(event), cluster)
-            else:
-                self.producer.produce(topic, json.dumps(event), partition=int(node[1:]) % len(self.partitions))
+            self.producer.produce(topic, json.dumps(event), cluster if keyed else None)
             if pause:
                 time.sleep(max(0, start + count * pause - time.monotonic()))
         if self.producer.flush(4 * PATIENCE):
@@ -59,7 +56,7 @@ class SharedLog(MeasuredLog):
         return sum(self.consumer.get_watermark_offsets(place, PATIENCE)[1] for place in places)
 
     def wait_records(self, topic: str, count: int) -> None:
-        wait_for(f"{topic} has {count} records", lambda: self.records(topic) >= count, seconds=4 * PATIENCE, every=0.2)
+        wait_for(f"{topic} has {count} records", lambda: self.records(topic) >= count, every=0.2)
 
     def wait_commands(self, count: int) -> None:
         self.wait_records("commands", count)

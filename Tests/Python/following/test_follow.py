@@ -171,7 +171,7 @@ def test_serve_offers_the_same_list_to_prometheus():
         assert [get(query)[0] for query in ("cluster=web&where=tier=iron", "cluster=shop", "")] == [503, 404, 400]
 
 
-@pytest.mark.step("follow-credential", "lifecycle")
+@pytest.mark.step("follow-credential", "serving")
 def test_with_the_credential_of_a_node_it_says_once_that_the_managers_are_away():
     with Web() as web:
         port, = free_ports(1)

@@ -2,7 +2,7 @@
 import json
 
 import pytest
-from benchmarks.manager_figures import lists
+from benchmarks.manager_figures import lists_without_data
 from benchmarks.shared_log import SharedLog
 from fixtures.patience import PATIENCE, wait_for
 
@@ -18,8 +18,7 @@ def test_the_commands_stay_complete_and_in_order(muster, keyed):
     brokers = Brokers(1)
     try:
         with SharedLog(muster, brokers.servers) as log:
-            # A list without data, so that the order of the partitions does not matter.
-            starts = [(kind, cluster, node, {"keepsData": False}) for kind, cluster, node, _ in lists(LISTS, NODES) if kind == "nodeUp"]
+            starts = list(lists_without_data(LISTS, NODES))
             quarter = len(starts) // 4
             managers = [log.add_manager() for _ in range(3)]
             log.wait_shared(3)

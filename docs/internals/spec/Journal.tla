@@ -586,7 +586,8 @@ Step(m, mgr, c, h, record, place) ==
                ELSE Publish(m, confirmed, c, h, log)
        ELSE IF IsLost(m, mgr, c, record, place) THEN AfterLoss(mgr, c) ELSE mgr
 
-(* ReadJournal (`readJournal`). Every manager reads all journal partitions. An accepted record is
+(* ReadJournal (`readJournal`). A manager may read any journal partition. One that it has dropped
+   and loaded again is like one that it has read late. An accepted record is
    confirmed, and its owner publishes the commands. A void record is ignored, unless it has the
    offset of an own decision in flight. A reset ends when the journal was read to its end. An
    owner that has caught up for the first time publishes all outstanding commands. *)
@@ -644,6 +645,11 @@ Lowered(mgr, position, p) ==
    position would not show how much is left to read. *)
 Fence == [h \in Partitions |-> Len(journal[h])]
 
+(* `FollowedPartitions`. A manager reads at least its own partitions of the journal, and those of
+   the clusters whose inputs it has read and not seen covered. A checkpoint waits for no other. *)
+Followed(mgr) ==
+    mgr.owns \cup {Home[c] : c \in {c \in Clusters : mgr.waiting[c] # <<>> \/ mgr.queue[c] # <<>>}}
+
 (* CheckpointIfDue (`checkpointIfDue`). Starts a checkpoint: notes the positions of the
    considered inputs, before all inputs in the queue, and asks the log for the end of the
    journal. *)
@@ -655,7 +661,7 @@ CheckpointIfDue(m) ==
               [of |-> mgr.owns,
                positions |-> [p \in Partitions |-> IF p \in mgr.owns
                    THEN BelowAll(mgr.positions[p], mgr.queue, Clusters, p) ELSE 0],
-               ends |-> Fence]]
+               ends |-> [h \in Partitions |-> IF h \in Followed(mgr) THEN Fence[h] ELSE 0]]]
        /\ UNCHANGED <<inputs, journal, accepted, orphans, checkpoints, snapshots, commands, agent,
                       grown, now>>
 
