@@ -26,6 +26,7 @@ package struct Publisher<Machine: StateMachine> {
     /// The number of appends so far, including retries.
     package private(set) var appendCount: UInt64 = 0
     private var changedViews = ChangedViews()
+    private var backlog = ViewBacklog()
     private var runs = CommandRuns()
     /// By journal partition.
     private var gates = SortedMap<Int32, ViewGate>()
@@ -85,7 +86,7 @@ package struct Publisher<Machine: StateMachine> {
 
     package var isIdle: Bool {
         inFlight.isEmpty && awaitingRetry.isEmpty && changedViews.due == nil && !runs.canResume
-            && !gates.hasValue { $0.hasWaitingViews }
+            && backlog.isEmpty && !gates.hasValue { $0.hasWaitingViews }
     }
 
     /// When `publishWhatIsDue` has work, in monotonic time; nil if nothing waits.
@@ -122,7 +123,9 @@ package struct Publisher<Machine: StateMachine> {
         if !awaitingRetry.isEmpty { found.append("\(awaitingRetry.count) to be published") }
         if runs.canResume { found.append("commands to be published again") }
         if gates.hasValue({ $0.hasWaitingViews }) { found.append("views wait for their turn") }
-        if changedViews.hasFailed { found.append("views to be published again") }
+        if changedViews.hasFailed || !backlog.isEmpty {
+            found.append("views to be published again")
+        }
         return found
     }
 
@@ -260,11 +263,19 @@ package struct Publisher<Machine: StateMachine> {
         of index: Int, _ context: Context, _ effects: inout LoopEffectBuffer
     ) {
         let state = context.clusters.span[index].fold
-        for node in state.nodeNames {
-            publish(.view(pipeline: index, node, correlation: ""), context, &effects)
-        }
+        backlog.add(Array(state.nodeNames), of: index)
+        publishBacklog(context, &effects)
         for node in state.forgotten {
             publish(.forgotten(pipeline: index, node), context, &effects)
+        }
+    }
+
+    private mutating func publishBacklog(_ context: Context, _ effects: inout LoopEffectBuffer) {
+        while inFlight.count < ViewBacklog.inFlightMax, let (index, node) = backlog.take() {
+            // After a release, whoever begins to publish next does so with all views.
+            let partition = context.clusters.span[index].partition
+            guard context.owned.look(partition, { $0.publishes }) == true else { continue }
+            publish(.view(pipeline: index, node, correlation: ""), context, &effects)
         }
     }
 
@@ -285,6 +296,7 @@ package struct Publisher<Machine: StateMachine> {
         if isStopping { changedViews.liftRateLimits() }
         if let due = changedViews.due, due <= context.now { publishChangedViews(context, &effects) }
         if gates.hasValue({ $0.hasWaitingViews }) { publishWaitingViews(context, &effects) }
+        publishBacklog(context, &effects)
     }
 
     private mutating func publishWaitingViews(_ context: Context, _ effects: inout LoopEffectBuffer)
