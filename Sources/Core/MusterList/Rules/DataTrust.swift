@@ -17,10 +17,15 @@ enum DataTrust {
             event.store != nil && event.store == known.store
             || event.mark.namesSameProcess(as: known)
         if draft.node.isDataUnconfirmed {
-            if event.blank == false { draft.record(.dataConfirmed) }
+            if confirms(event, draft.node) { draft.record(.dataConfirmed) }
         } else if event.blank == nil && !isOnSameDisk {
             draft.record(.dataUnconfirmed)
         }
+    }
+
+    /// Rule 10.16. A node cannot know whether the source of its copy had the data, so it cannot confirm such a copy.
+    static func confirms(_ nodeUp: LifecycleEvent, _ node: ListedNode) -> Bool {
+        nodeUp.blank == false && node.isDataUnconfirmed && !node.isCopyUnconfirmed
     }
 
     /// Rule 10.17: follows the event by which a node stops being a source.
@@ -74,11 +79,15 @@ enum DataTrust {
     /// Rule 10.17: a member that has asked to leave may have died unnoticed before the other sources came up.
     static func refusalIfNotHeardBesideSource(_ draft: inout NodeDraft) -> ListRefusal? {
         let (node, policy) = (draft.node, draft.policy)
-        let lastRan = max(node.lastSign(draft.whole.evidence.heartbeat), node.leavingSince ?? .zero)
+        let (heard, interval) = (
+            node.lastSign(draft.whole.evidence.heartbeat), node.heartbeatInterval(under: policy)
+        )
+        // A `nodeLeaving` that no heartbeat comes close to has waited for the log.
+        let lastRan = max(heard, min(node.leavingSince ?? .zero, heard + interval))
         guard policy.hasData, node.isWatched(under: policy),
             isLastWithItsWrites(node, lastRan: lastRan, draft)
         else { return nil }
-        draft.whole.wakeUp(at: draft.now + node.heartbeatInterval(under: policy) / 2)
+        draft.whole.wakeUp(at: draft.now + interval / 2)
         return .newestData(node.name)
     }
 

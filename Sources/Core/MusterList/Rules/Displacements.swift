@@ -26,6 +26,15 @@ enum Displacements {
         displace(earlier, by: draft.name, &draft)
     }
 
+    /// The list knows only one rival. The earlier one may still answer in the place of the holder.
+    static func keepClaimOfRival(followedBy next: Rival, _ draft: inout NodeDraft) {
+        let node = draft.node
+        guard let earlier = node.rival, node.displacement == nil,
+            node.mayBeReplaced(by: earlier), !node.mayBeReplaced(by: next)
+        else { return }
+        displace(by: node.name, from: .address, lastRan: earlier.place.time, &draft)
+    }
+
     /// Lets a displaced node count again that is heard.
     static func advance(_ draft: inout NodeDraft) {
         let node = draft.node

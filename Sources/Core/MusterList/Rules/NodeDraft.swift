@@ -47,7 +47,7 @@ struct NodeDraft {
         if how == .copied, let source = before.copy?.order.source,
             list.nodes[source]?.isDataUnconfirmed == true
         {
-            record(.dataUnconfirmed)
+            record(.copyUnconfirmed)
         }
         for request in before.requests where !whole.isReplacement(request) {
             whole.record(.request(request, .completed))

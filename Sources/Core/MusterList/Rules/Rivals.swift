@@ -27,6 +27,7 @@ enum Rivals {
     static func enter(_ event: LifecycleEvent, at place: LogPlace, _ draft: inout NodeDraft) {
         let wasSource = draft.node.isSource
         let rival = Rival(event, at: place)
+        Displacements.keepClaimOfRival(followedBy: rival, &draft)
         draft.record(.rivalAppeared(rival))
         Displacements.claim(for: rival, &draft)
         if wasSource && !draft.node.isSource { draft.cancelCopiesFromNode(.sourceRestarted) }
@@ -73,7 +74,10 @@ enum Rivals {
         -> Bool
     {
         let (holder, policy) = (draft.node, draft.policy)
-        guard rival.isRefused else { return heard >= holder.announced }
+        guard rival.isRefused else {
+            return rival.place.time >= holder.announced
+                || heard >= holder.announced + holder.heartbeatInterval(under: policy)
+        }
         guard draft.now - heard <= policy.lease else { return false }
         // A twin must not take the name of a member with the data while that only restarts.
         let mayRestart = policy.hasData && holder.isSynced && holder.isSaidToBeDown

@@ -20,10 +20,9 @@ enum Silence {
         guard node.isWatched(under: draft.policy) || node.liveness == .suspect else { return }
         let heard = node.lastHeard(draft.whole.evidence.heartbeat)
         let since = silentSince(draft) + .milliseconds(1)
-        // A new manager may not know of the gap that has put off the suspicion.
         let downAt = max(
             since + lease * DefaultTimes.downLeases,
-            node.livenessSince + lease * (DefaultTimes.downLeases - 1))
+            earliestEnd(ofSuspicionSince: node.livenessSince, due: since + lease, lease: lease))
         let eventCount = draft.whole.outcome.events.count
         switch node.liveness {
         case .up where draft.whole.hasProvedSilence(until: since + lease, lease: lease):
@@ -83,6 +82,15 @@ enum Silence {
         draft.record(.suspected(lastHeard: lastHeard, by: observer))
         let lastRan = before.lastSign(draft.whole.evidence.heartbeat)
         DataTrust.noteAbsence(of: before, lastRan: lastRan, &draft)
+    }
+
+    /// A new manager may not know of the gap that has made a suspicion late. That gap may also have taken
+    /// up to half of the lease before the suspicion.
+    private static func earliestEnd(
+        ofSuspicionSince start: Timestamp, due: Timestamp, lease: Duration
+    ) -> Timestamp {
+        let wasLate = start > due + lease / 2
+        return start + lease * (DefaultTimes.downLeases - 1) + (wasLate ? lease / 2 : .zero)
     }
 
     private static func silentSince(_ draft: NodeDraft) -> Timestamp {

@@ -44,7 +44,7 @@ enum Starts {
         guard node.liveness == .up, !node.isLeaving,
             event.mark.namesSameProcess(as: node.profile.mark),
             !(event.blank == true && node.isSynced),
-            !(event.blank == false && node.isDataUnconfirmed)
+            !DataTrust.confirms(event, node)
         else { return nil }
         let profile = node.profile.after(event)
         return profile.mark == node.profile.mark && profile.blank == node.profile.blank

@@ -44,7 +44,8 @@ extension ListedNode.Fields {
         case .copyCancelled: copy = nil
         case .dataGained: endJoin(isSynced: true)
         case .dataLost(let how):
-            (isSynced, isDataUnconfirmed, mayHaveNewestData) = (false, false, false)
+            (isSynced, mayHaveNewestData) = (false, false)
+            (isDataUnconfirmed, isCopyUnconfirmed) = (false, false)
             if how != .otherDisk { isDataGivenUp = true }
         case .added(let change):
             endJoin(isSynced: true)
@@ -104,7 +105,8 @@ extension ListedNode.Fields {
             displacement = nil
             if liveness == .up { mayHaveNewestData = false }
         case .dataUnconfirmed: isDataUnconfirmed = true
-        case .dataConfirmed: isDataUnconfirmed = false
+        case .copyUnconfirmed: (isDataUnconfirmed, isCopyUnconfirmed) = (true, true)
+        case .dataConfirmed: (isDataUnconfirmed, isCopyUnconfirmed) = (false, false)
         case .mayHaveNewestData: mayHaveNewestData = true
         case .drained(let drain): drains[drain.id] = drain
         case .drainEnded(let id): drains[id] = nil
@@ -121,6 +123,7 @@ extension ListedNode.Fields {
         self.isSynced = isSynced
         (copy, failure, refusal, departure) = (nil, nil, nil, nil)
         (requests, isExcluded) = ([], false)
-        (isDataGivenUp, isDataUnconfirmed, mayHaveNewestData) = (false, false, false)
+        (isDataGivenUp, mayHaveNewestData) = (false, false)
+        (isDataUnconfirmed, isCopyUnconfirmed) = (false, false)
     }
 }

@@ -92,6 +92,11 @@ extension ListedNode {
         _modify { yield &fields.own.value.isDataUnconfirmed }
     }
 
+    package var isCopyUnconfirmed: Bool {
+        get { fields.shared.value.isCopyUnconfirmed }
+        _modify { yield &fields.own.value.isCopyUnconfirmed }
+    }
+
     package var mayHaveNewestData: Bool {
         get { fields.shared.value.mayHaveNewestData }
         _modify { yield &fields.own.value.mayHaveNewestData }

@@ -48,7 +48,7 @@ extension ListedNode {
     var isAbsent: Bool { liveness != .up || displacement != nil }
 
     /// Whether it is a member with the data that others can copy from.
-    package var isSource: Bool { isSynced && liveness == .up && !mayBeReplaced }
+    package var isSource: Bool { isSynced && liveness == .up && !isPlaceInDoubt }
 
     /// Rule 10.3: whether it has said that it has data, which is not the rest of a copy.
     var hasOwnData: Bool { profile.blank == false && !(isMember && isDataGivenUp) }
@@ -59,16 +59,20 @@ extension ListedNode {
         if isLeaving { return .leaving }
         if liveness == .down && isSaidToBeDown { return .down }
         if !drains.all.isEmpty { return .drained }
-        if mayBeReplaced { return .displaced }
+        if isPlaceInDoubt { return .displaced }
         if !isSynced { return .notSynced }
         if profile.unreadyReason != nil { return .unready }
         return liveness == .up ? nil : .silent
     }
 
     /// Rules 10.13 and 10.14: whether something else may answer at its address, or use its disk.
-    private var mayBeReplaced: Bool {
-        if displacement != nil { return true }
-        guard let rival, !rival.isRefused, rival.place.time >= announced, profile.keepsData else {
+    private var isPlaceInDoubt: Bool {
+        displacement != nil || rival.map(mayBeReplaced(by:)) == true
+    }
+
+    /// Whether the rival may be a restart of the node at its address, without its data.
+    func mayBeReplaced(by rival: Rival) -> Bool {
+        guard !rival.isRefused, rival.place.time >= announced, profile.keepsData else {
             return false
         }
         let hasOtherData = rival.mark.hasOtherDisk(than: profile.mark) || rival.nodeUp.blank == true

@@ -82,6 +82,8 @@ package struct ListedNode: Hashable, Sendable {
         var isDataGivenUp = false
         /// Rule 10.16: whether it may have lost its data without saying so.
         var isDataUnconfirmed = false
+        /// Whether its data is unconfirmed because that of the source of its copy was.
+        var isCopyUnconfirmed = false
         /// Rule 10.17: whether it may have writes that no source has.
         var mayHaveNewestData = false
         /// Since when it has been down, suspect or displaced; nil if it is none of these.

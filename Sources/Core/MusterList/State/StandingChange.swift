@@ -15,6 +15,7 @@ package enum StandingChange: Hashable, Sendable {
     case reinstated
 
     case dataUnconfirmed
+    case copyUnconfirmed
     case dataConfirmed
     case mayHaveNewestData
 

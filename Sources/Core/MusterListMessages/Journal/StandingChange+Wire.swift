@@ -7,7 +7,8 @@ extension StandingChange {
     package static let all: [Self] = [
         .restated(.zero), .watched(.zero), .saidReady, .saidUnready(reason: ""),
         .rivalAppeared(.zero), .rivalRefused, .rivalGone, .displaced(.zero), .reinstated,
-        .dataUnconfirmed, .dataConfirmed, .mayHaveNewestData, .drained(.zero), .drainEnded(.zero),
+        .dataUnconfirmed, .copyUnconfirmed, .dataConfirmed, .mayHaveNewestData, .drained(.zero),
+        .drainEnded(.zero),
         .replacementRequested(.zero), .replacementEnded,
     ]
 
@@ -44,6 +45,8 @@ extension StandingChange {
             try field.kind("nodeReinstated", &node, "It has its address and its disk again.")
         case .dataUnconfirmed:
             try field.kind("dataUnconfirmed", &node, "It may have lost its data without saying so.")
+        case .copyUnconfirmed:
+            try field.kind("copyUnconfirmed", &node, "Its copy is one of unconfirmed data.")
         case .dataConfirmed: try field.kind("dataConfirmed", &node, "It has the data.")
         case .mayHaveNewestData:
             try field.kind("newestDataAbsent", &node, "It may have writes that no source has.")

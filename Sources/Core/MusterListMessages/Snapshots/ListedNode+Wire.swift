@@ -27,6 +27,9 @@ extension ListedNode: WireObject {
             "dataUnconfirmed", &isDataUnconfirmed, default: false,
             "Whether it may have lost its data without saying so.")
         try field(
+            "copyUnconfirmed", &isCopyUnconfirmed, default: false,
+            "Whether its data is a copy of unconfirmed data.")
+        try field(
             "newestData", &mayHaveNewestData, default: false,
             "Whether it may have writes that no source has.")
         try field("absentSince", &absentSince, "Since when it is down, suspect or displaced.")

@@ -46,9 +46,10 @@ enum ListSentences {
         case .rivalRefused: "\(node) is still heard, so the other process does not get its name"
         case .rivalGone: "no other process waits for the name \(node)"
         case .displaced(let displacement):
-            "\(displacement.by) has the \(displacement.from.rawValue) of \(node), which is no source and not ready"
+            "\(displacement.newcomer(beside: node)) has the \(displacement.from.rawValue) of \(node), which is no source and not ready"
         case .reinstated: "\(node) is heard, and has its address and its disk again"
         case .dataUnconfirmed: "nothing confirms that \(node) has the data"
+        case .copyUnconfirmed: "\(node) has copied data that nothing confirms"
         case .dataConfirmed: "the data of \(node) is confirmed"
         case .mayHaveNewestData: "\(node) may have writes that no running member has"
         case .drained(let drain):
@@ -118,7 +119,7 @@ enum ListSentences {
         case .rivalAppeared, .rivalRefused:
             "a name belongs to the process that is still heard; rule 10.13"
         case .displaced, .reinstated: "an address and a disk belong to one running node; rule 10.14"
-        case .dataUnconfirmed:
+        case .dataUnconfirmed, .copyUnconfirmed:
             "a node that restarts and says nothing about its disk may have lost the data, which its copies then lack too; rule 10.16"
         case .drained: "a drain does not expire, and outlasts a leave; rule 10.19"
         case .replacementRequested: "the old member goes when the new one has the data; rule 10.20"

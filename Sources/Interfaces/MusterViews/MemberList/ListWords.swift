@@ -76,7 +76,7 @@ struct ListWords {
                 risk:
                     "\(node) is the last choice as a source, and no confirmed member is given up for it",
                 [
-                    "let its nodeUp say that it has data",
+                    "if it has restarted itself, let its nodeUp say that it has data",
                     step("if \(node) has the data", .adopt(node: node)),
                 ])
         case .rivalRefused:

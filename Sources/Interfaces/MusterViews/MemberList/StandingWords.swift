@@ -16,7 +16,8 @@ struct StandingWords {
         case .leaving: "leaving"
         case .down: "down"
         case .drained: "drained by " + node.drains.all.map(\.label).joined(separator: " and ")
-        case .displaced: "displaced by " + (node.displacement?.by.text ?? "a new process")
+        case .displaced:
+            "displaced by " + (node.displacement?.newcomer(beside: node.name) ?? "a new process")
         case .notSynced: "not synced"
         case .unready:
             "unready" + (node.profile.unreadyReason?.unlessEmpty.map { " (\($0))" } ?? "")
@@ -44,7 +45,8 @@ struct StandingWords {
                 case .address: "the address \(node.profile.address)"
                 case .disk: "the disk \(node.profile.store ?? .unknown)"
                 }
-            return "\(node.name) is displaced: \(displacement.by) has started with \(object)"
+            let newcomer = displacement.newcomer(beside: node.name)
+            return "\(node.name) is displaced: \(newcomer) has started with \(object)"
         }
     }
 
@@ -68,4 +70,9 @@ struct StandingWords {
         ]
         return node.drains.all.map { "it is drained by \($0.label)" } + others.compactMap(\.self)
     }
+}
+
+extension Displacement {
+    /// Who has displaced the node. A rival has the name of the node itself.
+    func newcomer(beside node: NodeID) -> String { by == node ? "a new process" : by.text }
 }

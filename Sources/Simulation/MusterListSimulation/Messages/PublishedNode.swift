@@ -9,6 +9,7 @@ package struct PublishedNode: Sendable {
     package var memberSince: UInt64?
     package var isSynced: Bool
     package var liveness: String
+    package var isWatched: Bool
     /// Why it is not ready; nil if it is.
     package var notReady: String?
     /// The process that has the name.
@@ -29,6 +30,7 @@ package struct PublishedNode: Sendable {
         isSynced = try data.member("synced")?.bool() ?? false
         membership = try data.required("membership").string()
         liveness = try data.required("liveness").string()
+        isWatched = try data.member("watched")?.bool() ?? false
         // The records of a Raft cluster do not say it.
         let isReady = try data.member("ready")?.bool() ?? true
         notReady = isReady ? nil : try data.required("notReady").string()

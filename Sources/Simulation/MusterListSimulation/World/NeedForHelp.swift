@@ -33,6 +33,9 @@ struct NeedForHelp {
             let wasInDoubt =
                 holder.mutes.contains { $0.upperBound + .seconds(2) >= previous }
                 || holder.signals.contains { $0.kind == .down && $0.at >= previous }
+                || history.processes(of: member.node).contains {
+                    $0.number != holder.number && $0.announced ?? .zero > previous
+                }
             if member.isSynced && member.isUp && member.notReady != "displaced" && holder.isRunning
                 && !wasInDoubt
             {

@@ -123,9 +123,12 @@ final class SimulatedService {
     }
 
     /// Ends a process without a word if its silence will show that, and otherwise like `stop`.
+    ///
+    /// Rule 10.5 assumes that a node is not killed while the log is away and `members` shows it as unwatched.
     func kill(_ process: Int, reportedAfter delay: Duration) {
         let dying = history.processes[process]
-        guard plan.isWatched(dying.name), !dying.heartbeats.isEmpty else {
+        let isOverlooked = stage.isLogAway && records[dying.name]?.isWatched == false
+        guard plan.isWatched(dying.name), !dying.heartbeats.isEmpty, !isOverlooked else {
             return stop(process, reportedAfter: delay)
         }
         end(process, isReported: false)
