@@ -60,6 +60,12 @@ extension Query {
             keptEvidence: SharedLog.current?.keptEvidence, asked: asked)
     }
 
+    /// The cluster that `--cluster` names, whether it exists or not; otherwise the only one of the log.
+    static func clusterID(_ call: Invocation, _ log: any EventLog) async throws -> ClusterID {
+        if let named: ClusterID = try call.name(option: CommonOptions.cluster.name) { return named }
+        return try await Query(call, log, describesLists: false).fold().id
+    }
+
     /// The partition of the cluster that `--cluster` names; nil: all partitions.
     static func partition(_ call: Invocation, _ log: any EventLog) async throws -> Int32? {
         guard let name: ClusterID = try call.name(option: CommonOptions.cluster.name) else {

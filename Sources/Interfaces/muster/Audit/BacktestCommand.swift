@@ -146,7 +146,7 @@ struct BacktestRun {
     /// The initial state of the cluster and its later decisions, including some after the end, to
     /// judge the last removals.
     private func recording() async throws -> Backtest.Recording {
-        let id = try await Query(call, log, describesLists: false).fold().id
+        let id = try await Query.clusterID(call, log)
         let begin = from ?? .zero
         var state: ClusterState?
         var decisions: [HistoryEntry] = []

@@ -96,10 +96,15 @@ enum LogCommand {
     private static func printAll(
         _ stream: ResultStream, _ filter: LogFilter, _ call: Invocation, _ log: any EventLog
     ) async throws {
-        var (query, selection) = try await read(filter, call, log)
-        var rows = selection.drain()
         let hasStart = ["from", "since", "until"].contains { call.text($0) != nil }
         let lines = call.number("lines") ?? (call.flag("follow") && !hasStart ? 10 : nil)
+        var (query, selection) =
+            if let lines, let end = try await readEnd(lines: lines, filter, call, log) {
+                end
+            } else {
+                try await read(filter, call, log)
+            }
+        var rows = selection.drain()
         if let lines { rows = rows.suffix(Int(clamping: lines)) }
         query.sayTroubles()
         if rows.isEmpty, let node = filter.node, !call.flag("follow"),
@@ -121,6 +126,29 @@ enum LogCommand {
                 }
             }
         }
+    }
+
+    /// At least the last rows of a list, from its newest decisions. Nil if the whole journal has to be read: in a
+    /// Raft cluster, a decision may follow from a request that is much older.
+    private static func readEnd(
+        lines: Int64, _ filter: LogFilter, _ call: Invocation, _ log: any EventLog
+    ) async throws -> (Query, LogSelection)? {
+        guard filter.admitsAll, !call.readsCopy else { return nil }
+        let query = try await Query(call, log, describesLists: false)
+        let clusters = query.projection.reader.clusters.map(\.fold).filter {
+            $0.id == query.scope.cluster ?? $0.id
+        }
+        guard clusters.count == 1, let list = clusters.first, list.raft == nil,
+            UInt64(lines) < list.head.sequence.value / 2,
+            JournalTrouble.all(in: query.projection).isEmpty
+        else { return nil }
+        // A few decisions have no row.
+        let first = SequenceNumber(list.head.sequence.value - 2 * UInt64(lines))
+        var selection = LogSelection(filter)
+        for entry in try await ChainWalk(query, list.overview).decisions(from: first) {
+            selection.take(entry)
+        }
+        return selection.count >= lines ? (query, selection) : nil
     }
 
     /// The wanted rows, and the clusters after the last decision that was read.

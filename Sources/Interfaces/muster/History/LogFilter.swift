@@ -39,6 +39,21 @@ struct LogFilter {
             && entry.decision.at >= since && entry.decision.at <= until ?? entry.decision.at
     }
 
+    /// Whether it admits every event of its clusters.
+    var admitsAll: Bool {
+        numbers == 1...UInt64.max && since == .zero && until == nil && node == nil && kinds.isEmpty
+            && !isOfMembership
+    }
+
+    /// False only if it admits no row of the decision. That needs no parsing of the input.
+    func mayAdmitRows(of decision: Decision) -> Bool {
+        guard let node else { return true }
+        return decision.events.contains { event in
+            if case .group(.driftDetected) = event { return true }
+            return event.subject.node == node || event.subject.node == nil
+        }
+    }
+
     func admits(_ transition: MemberTransition) -> Bool {
         transition.node == node ?? transition.node && admits(kind: transition.kind.rawValue)
     }

@@ -32,9 +32,12 @@ struct LogSelection {
     /// Takes the next decision, and collects its events.
     mutating func take(_ entry: HistoryEntry) {
         let author = authors.author(of: entry.decision)
-        guard filter.admits(entry) else { return }
+        guard filter.admits(entry), filter.mayAdmitRows(of: entry.decision) else { return }
         rows += LogRow.all(of: entry, inputs, author: author).filter(filter.admits)
     }
+
+    /// The number of rows that `drain` would return.
+    var count: Int { rows.count }
 
     /// The rows since the last call, oldest first.
     mutating func drain() -> [LogRow] {

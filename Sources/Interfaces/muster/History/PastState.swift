@@ -166,7 +166,7 @@ struct PastState: ResultObject {
     static func find(
         _ moments: [Moment], fromFirst: Bool = false, _ call: Invocation, _ log: any EventLog
     ) async throws -> [PastState] {
-        let id = try await Query(call, log, describesLists: false).fold().id
+        let id = try await Query.clusterID(call, log)
         var found: [PastState?] = moments.map { _ in nil }
         var first: PastState?
         var isOver = moments.map { _ in false }

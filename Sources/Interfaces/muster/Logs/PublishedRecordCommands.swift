@@ -1,5 +1,4 @@
 import MusterCommandLine
-import MusterJournal
 import MusterList
 import MusterListMessages
 import MusterLogChoice
@@ -45,12 +44,8 @@ enum PublishedRecordCommands {
     private static func run(_ call: Invocation, _ body: (PublishedRecords) async throws -> Void)
         async throws -> ExitCode
     {
-        let named: ClusterID? = try call.name(option: CommonOptions.cluster.name)
-        return try await call.withLog(for: .read) { log in
-            let cluster =
-                if let named { named } else {
-                    try await Query(call, log, describesLists: false).fold().id
-                }
+        try await call.withLog(for: .read) { log in
+            let cluster = try await Query.clusterID(call, log)
             try await body(PublishedRecords(log: log, cluster: cluster))
             return .ok
         }

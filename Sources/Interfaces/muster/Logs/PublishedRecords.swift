@@ -1,6 +1,7 @@
 import MusterListMessages
 import MusterLog
 import MusterModel
+import MusterReading
 import MusterWire
 
 /// What a service reads about its cluster. That needs no right to read the journal.
@@ -55,6 +56,12 @@ struct PublishedRecords {
     }
 
     private func read(_ topic: Topic, _ body: (LogRecord) -> Void) async throws {
-        try await log.read(try await Publisher(log).partition(topic, of: cluster), body)
+        let partition = try await Publisher(log).partition(topic, of: cluster)
+        try await log.readInPlace(partition, since: nil) { batch, index in
+            // Other clusters share the partition.
+            if batch[index].mayContain(cluster.text) || batch[index].value == nil {
+                body(batch.record(at: index))
+            }
+        }
     }
 }

@@ -35,18 +35,18 @@ enum ReadinessCommand {
         }
         return try await call.withPast { log, source in
             source.warnIfBeyond(until ?? since, call)
-            let list = try await Query(call, log, describesLists: false).fold()
-            guard list.raft == nil else {
-                throw CommandError(
-                    .conflict, "\(list.id.text) is no list of members, so it has no readiness",
-                    advice: "`muster members` lists its past members")
-            }
+            let id = try await Query.clusterID(call, log)
             var periods = ReadinessPeriods(since: since, until: until)
             let query = try await Query.history(call, log) { entry, state in
-                if entry.cluster == list.id { periods.take(entry, state) }
+                if entry.cluster == id { periods.take(entry, state) }
+            }
+            guard query.decidedFold(id)?.raft == nil else {
+                throw CommandError(
+                    .conflict, "\(id.text) is no list of members, so it has no readiness",
+                    advice: "`muster members` lists its past members")
             }
             query.sayTroubles()
-            try call.show(ReadinessReport(cluster: list.id, periods: periods.all))
+            try call.show(ReadinessReport(cluster: id, periods: periods.all))
             return .ok
         }
     }
