@@ -30,10 +30,11 @@ package struct AuditParser {
         return decoding
     }
 
-    /// Nil for a record that is no input. Unreadable ones are in quarantine and lead to no decision.
+    /// Nil for a record that is no input.
     package func input(_ batch: RecordBatch, _ index: Int) -> TopicInput? {
         let view = batch[index]
         let position = Position(batch.partition, view.offset)
+        // Unreadable inputs are in quarantine and lead to no decision.
         guard let incoming = try? messages.read(batch, index),
             let input = incoming.input(at: position, appended: view.appended)
         else { return nil }

@@ -9,11 +9,12 @@ package struct ParsedRecord<State: ClusterFold>: Sendable {
     let hash: Hash
     package let decisions: [State.Decision]
 
-    /// Nil if the decisions cannot be read. `ChainReader` meets the error again if the record counts.
+    /// Nil if the decisions cannot be read.
     package init?(
         _ value: UnsafeRawBufferPointer, _ envelope: JournalEnvelope, _ json: JSONReader,
         _ decoding: Decoding
     ) {
+        // `ChainReader` meets the error again if the record counts.
         guard let decisions = try? State.decisions(in: value, envelope, json, decoding) else {
             return nil
         }

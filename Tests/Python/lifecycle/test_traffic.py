@@ -242,7 +242,12 @@ def test_the_metrics_have_the_version_and_the_ready_and_synced_members():
         orders.run("drain", "n1")
         address = f"127.0.0.1:{free_ports(1)[0]}"
         serve(orders, "--listen", address)
-        with urllib.request.urlopen(f"http://{address}/metrics", timeout=PATIENCE) as answer:
-            lines = answer.read().decode().splitlines()
+
+        def lines_of_ready_server() -> list[str] | None:
+            with urllib.request.urlopen(f"http://{address}/metrics", timeout=PATIENCE) as answer:
+                lines = answer.read().decode().splitlines()
+            return lines if "muster_log_readable 1" in lines else None
+
+        lines = wait_for("the server has read the log", lines_of_ready_server)
         for name, value in ("list_version", 2), ("ready_members", 1), ("synced_members", 2):
             assert f'muster_cluster_{name}{{cluster="orders"}} {value}' in lines
