@@ -35,7 +35,7 @@ package struct TextRendering: Sendable {
             let width = shown.map { TerminalCells.width(of: $0.title) }.max() ?? 0
             return (shown.isEmpty ? "" : line(heading))
                 + shown.map { column in
-                    let text = cell(value, column)
+                    let text = cell(column.value(in: value), labelledBy: column)
                     return TerminalCells.pad(column.title, to: width + 2)
                         + wrapped(text, column.tones[text] ?? .plain, after: width + 2) + "\n"
                 }.joined()
@@ -98,7 +98,10 @@ package struct TextRendering: Sendable {
                     title: all[index].title, cells: cells.map { $0[index] },
                     minor: all[index].minor)
             }, limit: width)
-        let isNumber = all.map { column in rows.contains { Self.isNumber($0[column.path]) } }
+        // The values of a column have one type.
+        let isNumber = all.map { column in
+            Self.isNumber(rows.first { $0[column.path] != nil }?[column.path])
+        }
         var page = ""
         func addLine(_ texts: [String], _ tone: (Int) -> Tone) {
             var line = ""
@@ -151,15 +154,16 @@ package struct TextRendering: Sendable {
 
     /// The cell of a table. Only `-o wide` shows all elements of a long list.
     private func shortened(_ row: ResultValue, _ column: ResultLayout.Column) -> String {
-        guard !isWide, case .array(let elements) = row[column.path],
-            elements.count > Self.elementsMax
-        else { return cell(row, column) }
+        let value = column.value(in: row)
+        guard !isWide, case .array(let elements) = value, elements.count > Self.elementsMax else {
+            return cell(value, labelledBy: column)
+        }
         let shown = Self.elementsMax - 2
         return cell(.array(Array(elements.prefix(shown)))) + " and \(elements.count - shown) more"
     }
 
-    private func cell(_ row: ResultValue, _ column: ResultLayout.Column) -> String {
-        let text = cell(column.value(in: row))
+    private func cell(_ value: ResultValue?, labelledBy column: ResultLayout.Column) -> String {
+        let text = cell(value)
         return column.labels[text] ?? text
     }
 

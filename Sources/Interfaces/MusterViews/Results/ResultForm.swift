@@ -15,9 +15,12 @@ package struct ResultForm<Source>: Sendable {
 
     package let members: [Member]
     package let description: ResultDescription
+    /// The part of the members that each row needs. A whole member is expensive to copy.
+    private let getters: [(name: String, value: @Sendable (Source) -> ResultValue?)]
 
     package init(_ members: [Member]) {
         self.members = members
+        getters = members.map { ($0.field.name, $0.value) }
         description = ResultDescription(
             shape: .named(ResultDescription.name(of: Source.self), .object(members.map(\.field))),
             columns: Self.columns(members),
@@ -27,10 +30,12 @@ package struct ResultForm<Source>: Sendable {
 
     /// The members that the source has, in their order.
     package func value(of source: Source) -> ResultValue {
-        .object(
-            members.compactMap { member in
-                member.value(source).map { .init(name: member.field.name, value: $0) }
-            })
+        var found: [ResultValue.Member] = []
+        for getter in getters {
+            guard let value = getter.value(source) else { continue }
+            found.append(ResultValue.Member(name: getter.name, value: value))
+        }
+        return .object(found)
     }
 
     /// The members for a result that contains this one.
@@ -47,7 +52,7 @@ package struct ResultForm<Source>: Sendable {
                 field: member.field,
                 display: isWide && member.display == .wide ? .shown : member.display,
                 column: column, line: member.line, inner: member.inner,
-                value: { member.value(source($0)) })
+                value: { [value = member.value] in value(source($0)) })
         }
     }
 
