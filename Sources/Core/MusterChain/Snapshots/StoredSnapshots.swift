@@ -23,6 +23,8 @@ struct StoredSnapshots<State: ClusterFold> {
 
     /// So many versions of a key are tried, the newest first.
     private static var versionsMax: Int { 4 }
+    /// More records are quicker to read in their order than by their keys.
+    private static var lookedUpMax: Int { 256 }
     private static var checkpointPrefix: String.UTF8View { "p/".utf8 }
 
     init(_ choice: Choice) { self.choice = choice }
@@ -80,6 +82,9 @@ struct StoredSnapshots<State: ClusterFold> {
     ) async throws {
         var onlyKey: [UInt8]?
         if case .only(let cluster) = choice { onlyKey = Snapshot.key(of: cluster) }
+        if let onlyKey, let found = try await lookUp(onlyKey, in: place, log) {
+            return found.forEach(body)
+        }
         // What is missing is folded from the journal.
         _ = try await log.eachRecord(of: place) { batch, index in
             let key = batch[index].key
@@ -92,6 +97,20 @@ struct StoredSnapshots<State: ClusterFold> {
             case .only, .all: body(batch.record(at: index, withHeaders: false))
             }
         }
+    }
+
+    /// The checkpoints, and the records with this key; nil if the log cannot look them up.
+    private func lookUp(_ key: [UInt8], in place: TopicPartition, _ log: any EventLog) async throws
+        -> [LogRecord]?
+    {
+        // In this order, the snapshot is at least as new as the checkpoint.
+        guard
+            let checkpoints = try await log.records(
+                of: place, keyPrefix: String(Self.checkpointPrefix), max: Self.lookedUpMax),
+            let snapshots = try await log.records(
+                of: place, keyPrefix: String(decoding: key, as: UTF8.self), max: Self.lookedUpMax)
+        else { return nil }
+        return checkpoints + snapshots.filter { $0.key == key }
     }
 
     /// - Returns: whether the record has a usable checkpoint or snapshot.
