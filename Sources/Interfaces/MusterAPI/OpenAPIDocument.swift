@@ -134,7 +134,17 @@ struct OpenAPIDocument {
                     "summary": "the ready members of a list, for http_sd of Prometheus",
                     "parameters": .array(parameters),
                     "responses": [
-                        "200": ["description": "the targets", "content": ["application/json": [:]]]
+                        "200": [
+                            "description": "the targets", "content": ["application/json": [:]],
+                        ],
+                        "default": [
+                            "description": "there are no targets, or the request is wrong",
+                            "content": [
+                                "application/problem+json": [
+                                    "schema": ["$ref": "#/components/schemas/problem"]
+                                ]
+                            ],
+                        ],
                     ],
                 ]
             ])
