@@ -87,7 +87,9 @@ struct ListWorld {
         try await manager.settle()
         guard let list else { return #expect(state.checkInvariants() == []) }
         let accepted = list.answers.filter { $0.outcome == .accepted }.map(\.request)
-        #expect(list.isConsistent)
+        var indexedAnew = list
+        indexedAnew.rebuildIndex()
+        #expect(list.isConsistent && list.index == indexedAnew.index)
         #expect(Set(accepted) == Set(list.nodes.all.flatMap(\.requests)), "a join answers each")
     }
 

@@ -145,11 +145,10 @@ package struct MemberList: Equatable, Sendable {
             }
     }
 
-    /// Whether the index agrees with the nodes, and each open copy has a source.
+    /// Whether each open copy has a source.
     package var isConsistent: Bool {
-        index == NodeIndex(nodes, policy)
-            && index.copies.values.allSatisfy { source in
-                nodes[source].map { $0.isSynced && $0.liveness != .down } ?? false
-            }
+        index.copies.values.allSatisfy { source in
+            nodes[source].map { $0.isSynced && $0.liveness != .down } ?? false
+        }
     }
 }
