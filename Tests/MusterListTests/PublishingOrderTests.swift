@@ -87,6 +87,22 @@ struct PublishingOrderTests {
         #expect(versions(on: stage) == Array(1...250))
     }
 
+    @Test(arguments: 0..<20 as Range<UInt64>)
+    func `members does not go back if an idle list gets busy in a hand-over`(seed: UInt64)
+        async throws
+    {
+        let stage = try await stage(seed: seed, latencyMax: 40)
+        try join(1...1, on: stage, every: .seconds(5))
+        stage.assign([0], to: 2)
+        stage.assign([], to: 1, after: .seconds(1))
+        try stage.wait(.milliseconds(400))
+        try join(2...100, on: stage, every: .milliseconds(10))
+        try stage.wait(.seconds(20))
+        let read = stage.published("web").nodeRecords.map(\.version)
+        #expect(read == read.sorted())
+        #expect(stage.published("web").members.count == 100)
+    }
+
     @Test func `an outdated view that arrives late is not the last of its node`() async throws {
         let stage = try await stage()
         spoil(append: 1, to: .members, as: .late, on: stage)

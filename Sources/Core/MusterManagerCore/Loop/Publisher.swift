@@ -295,15 +295,19 @@ package struct Publisher<Machine: StateMachine> {
         }
         if isStopping { changedViews.liftRateLimits() }
         if let due = changedViews.due, due <= context.now { publishChangedViews(context, &effects) }
-        if gates.hasValue({ $0.hasWaitingViews }) { publishWaitingViews(context, &effects) }
+        if gates.hasValue({ $0.hasWaitingViews }) {
+            publishWaitingViews(isStopping: isStopping, context, &effects)
+        }
         publishBacklog(context, &effects)
     }
 
-    private mutating func publishWaitingViews(_ context: Context, _ effects: inout LoopEffectBuffer)
-    {
+    private mutating func publishWaitingViews(
+        isStopping: Bool, _ context: Context, _ effects: inout LoopEffectBuffer
+    ) {
         for partition in gates.keys {
             var views: [ChangedViews.Change] = []
             updateGate(of: partition) { gate in
+                if isStopping && gate.isSuperseded(now: context.now) { _ = gate.takeWaitingViews() }
                 gate.askForJournalEndIfNeeded(of: partition, &effects)
                 if gate.isOpen(now: context.now) { views = gate.takeWaitingViews() }
             }
