@@ -8,6 +8,15 @@ import Testing
         try await ListWorld(seed: seed).run()
     }
 
+    /// These have found faults of the rules or of the world.
+    @Test(arguments: [
+        27_010_830_570, 27_010_831_249, 27_010_831_406, 27_010_831_806,
+        27_010_841_327, 27_010_841_614, 27_010_841_982,
+    ])
+    func `a kept schedule breaks no promise`(seed: UInt64) async throws {
+        try await ListWorld(seed: seed).run()
+    }
+
     @Test func `a seed gives the same journal each time`() async throws {
         let (first, second) = (ListWorld(seed: 11), ListWorld(seed: 11))
         try await first.run()

@@ -9,6 +9,8 @@ struct ListModel {
     private var up: Set<String> = []
     private var synced: Set<String> = []
     private var unconfirmed: Set<String> = []
+    /// Those of them that have copied unconfirmed data. They cannot confirm it.
+    private var unconfirmedCopies: Set<String> = []
     private var withNewestData: Set<String> = []
     private var downSince: [String: Int] = [:]
     /// How many members are down that no added or returning one has made up for.
@@ -34,7 +36,12 @@ struct ListModel {
     }
 
     private mutating func noteData(of node: String, blank: Bool?) {
-        if blank == nil { unconfirmed.insert(node) } else { unconfirmed.remove(node) }
+        if blank == true { unconfirmedCopies.remove(node) }
+        if blank == nil {
+            unconfirmed.insert(node)
+        } else if !unconfirmedCopies.contains(node) {
+            unconfirmed.remove(node)
+        }
         guard blank == true else { return }
         let hadNewestData = withNewestData.contains(node) || sources == [node]
         synced.remove(node)
@@ -55,7 +62,9 @@ struct ListModel {
     mutating func nodeSynced(_ node: String) {
         guard let source = copies[node] else { return }
         admit(node)
-        if unconfirmed.contains(source) { unconfirmed.insert(node) }
+        guard unconfirmed.contains(source) else { return }
+        unconfirmed.insert(node)
+        unconfirmedCopies.insert(node)
     }
 
     mutating func operatorRemoves(_ member: String) {
@@ -115,6 +124,7 @@ struct ListModel {
         members.removeAll { $0 == node }
         synced.remove(node)
         unconfirmed.remove(node)
+        unconfirmedCopies.remove(node)
         countUnreplaced(0)
         announcements.append("removeMember \(node) \(announcements.count + 1)")
     }

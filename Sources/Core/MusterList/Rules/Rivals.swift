@@ -75,7 +75,8 @@ enum Rivals {
     {
         let (holder, policy) = (draft.node, draft.policy)
         guard rival.isRefused else {
-            return rival.place.time >= holder.announced
+            // Unless it is surely the later one, it has to show that it has not ended before the holder began.
+            return rival.place.time > holder.announced
                 || heard >= holder.announced + holder.heartbeatInterval(under: policy)
         }
         guard draft.now - heard <= policy.lease else { return false }

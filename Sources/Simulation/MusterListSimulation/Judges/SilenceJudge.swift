@@ -165,7 +165,8 @@ struct SilenceJudge {
         let signs = (starts + heartbeats).sorted()
         for (last, next) in zip(signs, signs.dropFirst() + [end]) {
             // A process that runs and reaches the log is never silent, whatever happens to the log.
-            guard next == end || process.mutes.contains(where: (last...next).overlaps) else {
+            let hasEnded = next == end || process.ended ?? end < next
+            guard hasEnded || process.mutes.contains(where: (last...next).overlaps) else {
                 continue
             }
             let begin = gaps.reduce(last + history.plan.lease * leases) { begin, gap in

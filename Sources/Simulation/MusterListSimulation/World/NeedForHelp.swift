@@ -11,6 +11,8 @@ struct NeedForHelp {
     private var absent: Set<Int> = []
     /// Rule 10.17: those of them that fell silent with no other source. They may have run on unheard.
     private var silentAlone: Set<Int> = []
+    /// The processes of the members that were up at the last rest.
+    private var present: Set<Int> = []
     private var version: UInt64 = 0
     /// The processes that were sound sources at the last rest.
     private var sources: Set<Int> = []
@@ -23,10 +25,15 @@ struct NeedForHelp {
     mutating func follow(_ history: ClusterHistory) {
         let previous = history.rest(before: history.end).at
         var (nowAbsent, nowMissing, nowSources) = (Set<Int>(), Set<Int>(), Set<Int>())
+        var nowPresent = Set<Int>()
         let members = history.members
         for member in members {
             guard let holder = history.holder(of: member.node) else { continue }
-            if !member.isUp { nowAbsent.insert(holder.number) }
+            if member.isUp {
+                nowPresent.insert(holder.number)
+            } else {
+                nowAbsent.insert(holder.number)
+            }
             if !member.isUp && Self.mayBeMissing(holder, history) {
                 nowMissing.insert(holder.number)
             }
@@ -47,7 +54,11 @@ struct NeedForHelp {
         replacedCount =
             missing.isSubset(of: nowMissing) ? min(replacedCount + additionCount, missing.count) : 0
         for source in nowSources.subtracting(sources) { sourceSince[source] = history.end }
-        let newlyAlone = nowAbsent.subtracting(absent).filter { number in
+        // A rival can get the name of a silent member at once, so that no rest shows that member as absent.
+        let replaced = present.subtracting(nowPresent).filter { number in
+            members.contains { $0.node == history.processes[number].name }
+        }
+        let newlyAlone = nowAbsent.subtracting(absent).union(replaced).filter { number in
             let silent = history.processes[number]
             guard let heard = silent.heartbeats.last, history.plan.isWatched(silent.name),
                 silent.last(of: .down, before: history.end) == nil
@@ -56,7 +67,7 @@ struct NeedForHelp {
         }
         silentAlone = silentAlone.intersection(nowAbsent).union(newlyAlone)
         if !newlyAlone.isEmpty || sources.isDisjoint(with: nowSources) { lastBreak = history.end }
-        (absent, missing, sources) = (nowAbsent, nowMissing, nowSources)
+        (present, absent, missing, sources) = (nowPresent, nowAbsent, nowMissing, nowSources)
         version = max(version, members.last?.memberSince ?? 0)
     }
 
