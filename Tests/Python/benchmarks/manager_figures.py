@@ -6,6 +6,7 @@ It needs KAFKA_HOME and kcat. Everything has its default settings, and runs on l
 """
 import argparse
 import pathlib
+import signal
 import subprocess
 import time
 from collections.abc import Callable, Iterator
@@ -102,6 +103,10 @@ class Figures:
         show("the same: peak memory", f"{memory_shared} of {memory_alone} MB, {memory_shared / memory_alone:.2f}")
 
     def takeover(self) -> None:
+        for how in signal.SIGTERM, signal.SIGKILL:
+            self.take_over_after(how)
+
+    def take_over_after(self, how: signal.Signals) -> None:
         size = self.size(100_000)
         with self.log() as log:
             managers = [log.add_manager() for _ in range(2)]
@@ -111,11 +116,12 @@ class Figures:
             log.settle()
             log.settle()
             owner: subprocess.Popen[bytes] = max(managers, key=processor_seconds)
-            owner.kill()
-            killed = time.time()
+            owner.send_signal(how)
+            stopped = time.time()
+            owner.wait(PATIENCE)
             log.send([("nodeUp", "c0", "newcomer", {})])
             wait_for("the newcomer has its command", lambda: log.records("commands") > count, seconds=PATIENCE)
-            show(f"takeover with {size} nodes, from `kill -9` to the next command", f"{log.command_times()[-1] / 1000 - killed:.2f} s")
+            show(f"takeover with {size} nodes, from {how.name} to the next command", f"{log.command_times()[-1] / 1000 - stopped:.2f} s")
 
 
 def show(figure: str, value: str) -> None:
