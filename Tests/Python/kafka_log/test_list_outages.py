@@ -129,8 +129,9 @@ def test_a_recreated_topic_members_is_filled_again(broker, newcomers):
         wait_for("the topic is whole", lambda: service.published_members() == set(nodes))
         name = f"{service.prefix}.members"
         settings = {"cleanup.policy": "compact", "message.timestamp.type": "LogAppendTime"}
+        count = len(broker.partitions(name))
         broker.admin.delete_topics([name])[name].result(PATIENCE)
-        broker.admin.create_topics([NewTopic(name, 4, 1, config=settings)])[name].result(PATIENCE)
+        broker.admin.create_topics([NewTopic(name, count, 1, config=settings)])[name].result(PATIENCE)
         broker.partitions(name)
         service.send("nodeUp", *newcomers)
         wait_for("the topic is whole again", lambda: service.published_members() == {*nodes, *newcomers})

@@ -73,7 +73,7 @@ class MovingTests(unittest.TestCase):
             self.move(story, f"kafka://{other.servers}/moved", "first")
             # Agents must find their commands although a tool has added partitions.
             names = [name for name in other.topics() if name.startswith("moved.")]
-            for done in other.admin.create_partitions([NewPartitions(name, 7) for name in names]).values():
+            for done in other.admin.create_partitions([NewPartitions(name, 15) for name in names]).values():
                 done.result(PATIENCE)
             self.start(story)
             self.replace(story, "e1")

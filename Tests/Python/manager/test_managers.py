@@ -169,7 +169,7 @@ class World:
     def __init__(self, clusters, engine=SQLite):
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="muster-test-"))
         self.log = engine(self.folder)
-        self.environment = {**os.environ, "MUSTER_LOG": self.log.url, "MUSTER_AS": "test",
+        self.environment = {**os.environ, "MUSTER_LOG": self.log.url, "MUSTER_AS": "test", "MUSTER_PARTITIONS": "4",
                             "MUSTER_KAFKA_SESSION_TIMEOUT_MS": str(SESSION)}
         self.groups = 0
         self.clusters = [Cluster(number) for number in range(clusters)]
