@@ -88,7 +88,7 @@ enum GoldenListMessages {
         .restated(node.profile), .watched(.marked), .saidReady,
         .saidUnready(reason: "warming up"),
         .rivalAppeared(rival), .rivalRefused, .rivalGone, .displaced(displacement), .reinstated,
-        .dataUnconfirmed, .dataConfirmed, .mayHaveNewestData, .drained(claim),
+        .dataUnconfirmed, .copyUnconfirmed, .dataConfirmed, .mayHaveNewestData, .drained(claim),
         .drainEnded(replacement.request), .replacementRequested(replacement), .replacementEnded,
     ]
 
@@ -161,6 +161,7 @@ enum GoldenListMessages {
         (node.isSaidToBeDown, node.heartbeatKind, node.rival) = (true, .marked, rival)
         (node.displacement, node.replacement, node.drains[nil]) = (displacement, replacement, claim)
         (node.isDataGivenUp, node.isDataUnconfirmed, node.mayHaveNewestData) = (true, true, true)
+        node.isCopyUnconfirmed = true
         node.absentSince = Sample.time(1)
         (node.liveness, node.seenUp, node.leavingSince) = (.down, Sample.time(2), Sample.time(3))
         (node.memberSince, node.isSynced, node.isExcluded, node.staysByRequest) = (
