@@ -1,8 +1,7 @@
+import MusterList
 import MusterTesting
 import MusterValues
 import Testing
-
-@testable import MusterList
 
 struct SortedNamesTests {
     @Test(arguments: 1...3)

@@ -8,10 +8,12 @@ package struct SortedNames: Sendable {
 
     private static let pageMax = 128
 
+    package init() {}
+
     package var isEmpty: Bool { count == 0 }
 
     /// Adds or removes a name.
-    mutating func set(_ name: NodeID, isIncluded: Bool) {
+    package mutating func set(_ name: NodeID, isIncluded: Bool) {
         guard !pages.isEmpty else {
             if isIncluded { (pages, count) = ([[name]], 1) }
             return

@@ -137,20 +137,20 @@ final class ManagerProcess {
             let (journal, snapshots) = (
                 TopicPartition(.journal, partition), TopicPartition(.snapshots, partition)
             )
-            let checkpoint = log.records[snapshots]?.last {
+            let record = log.records[snapshots]?.last {
                 $0.key == Checkpoint.key(of: partition)
             }
             do {
                 try projection.read(
                     .copying(log.records[journal] ?? [], of: journal), observer: .init())
-                guard let checkpoint, let value = checkpoint.value else { continue }
-                projection.checkpoints.append(
-                    try value.withUnsafeBytes {
-                        try Checkpoint($0, headers: checkpoint.headers, reader: JSONReader())
-                    })
             } catch {
                 throw ListBreach(.manager, "partition \(partition) cannot be loaded: \(error)")
             }
+            guard let record else { continue }
+            let batch = RecordBatch.copying([record], of: snapshots)
+            guard let checkpoint = ChainLoader<AnyCluster>.checkpoint(in: batch, 0, JSONReader())
+            else { throw ListBreach(.manager, "the checkpoint of \(partition) cannot be read") }
+            projection.checkpoints.append(checkpoint)
         }
         return LoadedJournal(projection)
     }
