@@ -112,8 +112,9 @@ enum Silence {
         let reports = node.statements.all.filter {
             $0.statement.kind == .nodeDown && $0.statement.mark.counts(for: node.profile.mark)
         }
-        let since = reports.map(\.place.time).reduce(node.livenessSince, max)
-        return node.liveness == .down && heard - since < node.heartbeatInterval(under: draft.policy)
+        let times = reports.map(\.place.time) + (node.isSaidToBeDown ? [node.livenessSince] : [])
+        guard node.liveness == .down, let since = times.max() else { return false }
+        return heard - since < node.heartbeatInterval(under: draft.policy)
     }
 
     private static func scheduleRemoval(_ draft: inout NodeDraft) {
