@@ -6,16 +6,24 @@ import MusterValues
 /// that. If both run, the older one keeps it, so the list does not flap between them.
 enum Displacements {
     /// Displaces all others that have the address or the disk of the node, or the node itself if one of
-    /// them has started since it was last heard.
-    static func claim(lastHeard: Timestamp, _ draft: inout NodeDraft) {
-        let (name, now) = (draft.name, draft.now)
-        let holders = holders(ofPlaceOf: draft.node.profile.mark, beside: draft)
-        if let (later, object) = holders.first(where: {
-            $0.0.announced >= lastHeard && lastHeard < now
-        }) {
-            return displace(by: later.name, from: object, lastRan: lastHeard, &draft)
+    /// them has started there since it was last heard.
+    ///
+    /// - Parameter before: the node with its earlier process. The list may know of such a start only by that.
+    static func claim(lastHeard: Timestamp, after before: ListedNode, _ draft: inout NodeDraft) {
+        let mark = draft.node.profile.mark
+        let holders = holders(ofPlaceOf: mark, beside: draft)
+        var starts = holders.map { Displacement(by: $0.name, from: $1, since: $0.announced) }
+        if let earlier = before.displacement, earlier.by != draft.name,
+            earlier.from == .address
+                ? mark.address == before.profile.mark.address
+                : mark.store == before.profile.mark.store
+        {
+            starts.append(earlier)
         }
-        displace(holders, by: name, &draft)
+        if lastHeard < draft.now, let later = starts.first(where: { $0.since >= lastHeard }) {
+            return displace(by: later.by, from: later.from, lastRan: lastHeard, &draft)
+        }
+        displace(holders, by: draft.name, &draft)
     }
 
     /// A rival has to wait for its name, but it already answers at its address, and uses its disk.
@@ -47,7 +55,7 @@ enum Displacements {
         }
         if hasSenior { return }
         draft.record(.reinstated)
-        claim(lastHeard: draft.now, &draft)
+        displace(holders(ofPlaceOf: node.profile.mark, beside: draft), by: draft.name, &draft)
     }
 
     private static func displace(

@@ -34,7 +34,7 @@ enum Starts {
         draft.endJoin(.targetRestarted, .ended(draft.name, .nodeRestarted))
         DataTrust.noteStart(event, of: before, &draft)
         draft.cancelCopiesFromNode(.sourceRestarted)
-        Displacements.claim(lastHeard: lastHeard, &draft)
+        Displacements.claim(lastHeard: lastHeard, after: before, &draft)
         for kind in statements { Lifecycle.take(kind, reason: "", &draft) }
         Joins.advance(&draft)
     }
