@@ -11,6 +11,7 @@ extension AnyCluster: ManagedState {
         either({ $0.expectsHeartbeats }, { $0.expectsHeartbeats })
     }
     package var leaseToProve: Duration? { list?.leaseToProve }
+    package var startOfOldestDelay: Timestamp? { list?.startOfOldestDelay }
     package var limits: TimeLimits? { either({ $0.limits }, { $0.limits }) }
     package var isBlind: Bool { either({ $0.isBlind }, { $0.isBlind }) }
     package var reportLookBack: Duration { either({ $0.reportLookBack }, { $0.reportLookBack }) }

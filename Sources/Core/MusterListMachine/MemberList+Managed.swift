@@ -22,6 +22,10 @@ extension MemberList: ManagedState {
     package var leaseToProve: Duration? {
         index.leases.keys.first ?? (index.departing.isEmpty ? nil : policy.lease)
     }
+    package var startOfOldestDelay: Timestamp? {
+        index.departing.lazy.compactMap { nodes[$0]?.removal }.filter { $0.blocked == nil }
+            .map(\.since).min()
+    }
     package var limits: TimeLimits? {
         TimeLimits(removalDelay: policy.removalDelay, shortest: leaseToProve ?? policy.lease)
     }

@@ -10,6 +10,8 @@ package protocol ManagedState: ClusterFold where Decision: ManagedDecision {
     var expectsHeartbeats: Bool { get }
     /// The shortest lease for which the manager has to prove that the log works; nil if nothing needs a `LogProof`.
     var leaseToProve: Duration? { get }
+    /// Since when the oldest delay runs that a gap in the `LogProof` starts again; nil if none runs.
+    var startOfOldestDelay: Timestamp? { get }
     /// Nil without a policy.
     var limits: TimeLimits? { get }
     /// Whether the journal says that the manager is blind.
@@ -44,6 +46,7 @@ package protocol ManagedState: ClusterFold where Decision: ManagedDecision {
 
 extension ManagedState {
     package var leaseToProve: Duration? { nil }
+    package var startOfOldestDelay: Timestamp? { nil }
     package var publishesInOrder: Bool { false }
 }
 

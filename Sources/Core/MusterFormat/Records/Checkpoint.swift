@@ -23,6 +23,9 @@ package struct Checkpoint: Hashable, Sendable {
     /// A digest of the snapshots that are older than `journalFloor`. It says that they are still true
     /// there. Nil if there are none.
     package var unchanged: [UInt8]?
+    /// Each gap before this time has started the running removal delays of the partition again (rule 10.15). The
+    /// next manager looks for gaps from here on. Nil if no delay runs.
+    package var gapsCountedUntil: Timestamp?
 
     package init(
         partition: Int32, positions: SortedMap<TopicPartition, Offset>, journalFloor: Offset,
@@ -45,6 +48,7 @@ package struct Checkpoint: Hashable, Sendable {
     private static let marksHeader = Array("marks".utf8)
     private static let silencesHeader = Array("silences".utf8)
     private static let unchangedHeader = Array("unchanged".utf8)
+    private static let gapsHeader = Array("gaps".utf8)
     /// Larger summaries are left out, so that the log never refuses a checkpoint for its size.
     private static let silencesBytesMax = 512 << 10
 
@@ -55,6 +59,10 @@ package struct Checkpoint: Hashable, Sendable {
         try self.init(value, reader: reader)
         summaries = headers.first { $0.name == Self.silencesHeader }?.value
         unchanged = headers.first { $0.name == Self.unchangedHeader }?.value
+        if let time = headers.first(where: { $0.name == Self.gapsHeader })?.value {
+            gapsCountedUntil = Int64(String(decoding: time, as: UTF8.self)).map(
+                Timestamp.init(milliseconds:))
+        }
         guard let header = headers.first(where: { $0.name == Self.marksHeader }) else { return }
         marks = try reader.read(header.value ?? [], .input, SortedMap.init(reading:))
     }
@@ -73,6 +81,9 @@ package struct Checkpoint: Hashable, Sendable {
         }
         if let unchanged {
             record.headers.append(Header(name: Self.unchangedHeader, value: unchanged))
+        }
+        if let time = gapsCountedUntil?.milliseconds {
+            record.headers.append(Header(name: Self.gapsHeader, value: Array(String(time).utf8)))
         }
         if let summaries, summaries.count <= Self.silencesBytesMax {
             record.headers.append(Header(name: Self.silencesHeader, value: summaries))

@@ -139,7 +139,7 @@ package struct Checkpointer: Sendable {
     mutating func update(
         _ partition: Int32, to positions: InputOffsets,
         inputMarks: SortedMap<TopicPartition, RecordMark>, snapshots: SnapshotSchedule.Coverage?,
-        summaries: [UInt8]?,
+        summaries: [UInt8]?, gapsCountedUntil: Timestamp?,
         _ reader: ChainReader<some ClusterFold>
     ) -> Bool {
         var marks = SortedMap<TopicPartition, RecordMark>()
@@ -155,7 +155,7 @@ package struct Checkpointer: Sendable {
             journalFloor: snapshots?.journalOffset ?? .zero,
             foldVersion: Checkpoint.foldVersionOfProgram,
             clusters: snapshots?.clusters ?? [], marks: marks)
-        checkpoint.summaries = summaries
+        (checkpoint.summaries, checkpoint.gapsCountedUntil) = (summaries, gapsCountedUntil)
         checkpoint.unchanged = snapshots?.unchanged
         var known = newest[partition]
         let hasMarks = known.map { !$0.marks.isEmpty } ?? false

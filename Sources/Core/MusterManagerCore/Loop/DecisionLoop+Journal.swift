@@ -233,7 +233,8 @@ extension DecisionLoop {
         let coverage = snapshots.coverage(of: partition, reader)
         if checkpointer.update(
             partition, to: offsets, inputMarks: marks, snapshots: coverage,
-            summaries: summaries(of: partition), reader)
+            summaries: summaries(of: partition),
+            gapsCountedUntil: gapsCountedUntil(in: partition), reader)
         {
             publish(.checkpoint(partition))
         }

@@ -101,11 +101,10 @@ extension DecisionLoop {
         }
         for (topic, kept) in beginning.kept where topic.topic == .heartbeats {
             let from = max(kept.lowerBound, beginning.heartbeats[topic] ?? .zero)
-            let isNew = heartbeats.cursors[topic] == nil
             if heartbeats.ensureReading(topic, from: from, kept: kept, now: now) {
                 effects.append(.read(topic, from: from))
+                beginProving(topic, since: beginning.heardFrom)
             }
-            if isNew { beginProving(topic, since: beginning.heardFrom) }
         }
         owned[partition] = ownership
         for index in pipelines.indices where reader.clusters.span[index].partition == partition {

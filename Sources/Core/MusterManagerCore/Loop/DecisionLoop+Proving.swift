@@ -1,4 +1,5 @@
 internal import MusterChain
+internal import MusterFormat
 internal import MusterLog
 internal import MusterValues
 
@@ -19,6 +20,20 @@ extension DecisionLoop {
         return time - (now - provenAt)
     }
 
+    /// See `Checkpoint.gapsCountedUntil`. Only accepted decisions count, and only a manager that has read
+    /// the history knows all gaps.
+    func gapsCountedUntil(in partition: Int32) -> Timestamp? {
+        let (previous, proof) = (checkpointer.newest[partition]?.gapsCountedUntil, proof)
+        var earliest: Timestamp?
+        for index in pipelines.indices where reader.clusters.span[index].partition == partition {
+            guard let start = reader.clusters.span[index].fold.startOfOldestDelay else { continue }
+            guard isCaughtUp(index), proof.readUntil > .zero else { return previous }
+            let uncounted = proof.gap(longerThan: lease(index) / 2, after: start)
+            earliest = min(earliest ?? proof.readUntil, uncounted?.from ?? proof.readUntil)
+        }
+        return earliest
+    }
+
     /// Follows each turn of a cluster, and each change of its owner.
     mutating func noteNeedOfProof(_ index: Int) {
         guard let lease = ahead(index).leaseToProve, reader.clusters.span[index].stopped == nil,
@@ -29,7 +44,7 @@ extension DecisionLoop {
         if time >= readUntil + lease / 2 { proofNeeds.noteWaiting(index) }
     }
 
-    /// Begins to prove that a partition of `heartbeats` works.
+    /// Begins to prove that a partition of `heartbeats` works, or goes back to look for earlier gaps.
     ///
     /// - Parameter start: from when its records are read; nil if that is not known.
     mutating func beginProving(_ partition: TopicPartition, since start: Timestamp?) {

@@ -176,7 +176,7 @@ extension DecisionLoop {
             let record = batch[index]
             if record.offset < cursor.position { continue }
             let isRepeated = record.offset < cursor.reached
-            if !isRepeated, record.appended != lastAppended {
+            if record.appended != lastAppended {
                 noteGap(before: record.appended, in: partition)
                 lastAppended = record.appended
             }

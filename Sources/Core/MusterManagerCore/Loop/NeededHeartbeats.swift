@@ -17,10 +17,14 @@ struct NeededHeartbeats {
             clusters.filter { $0.limits != nil }.map(\.lease).max() ?? DefaultTimes.lease
         lookBack = longestLease * leaseCount + (clusters.map(\.reportLookBack).max() ?? .zero)
         let summaries = checkpoint.map(Listener.summaries) ?? SortedMap()
-        since = clusters.compactMap { state in
+        let forEvidence = clusters.compactMap { state in
             Listener.startOfEvidence(for: state, given: summaries[state.id]).map {
                 $0 - state.reportLookBack
             }
-        }.min()
+        }
+        let forGaps = clusters.compactMap(\.startOfOldestDelay).map {
+            max($0, checkpoint?.gapsCountedUntil ?? .zero)
+        }
+        since = (forEvidence + forGaps).min()
     }
 }
