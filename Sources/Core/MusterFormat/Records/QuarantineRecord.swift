@@ -49,6 +49,13 @@ extension QuarantineRecord {
         self.value = value.map(cut)
     }
 
+    /// Reads a value of the topic. Nil if Muster has not written it.
+    package init?(stored value: [UInt8]?, _ json: JSONReader) {
+        guard let value, let read = try? json.read(value, .input, QuarantineRecord.init(reading:))
+        else { return nil }
+        self = read
+    }
+
     /// The record for the log. It has the key of the input.
     package func outgoing() -> OutgoingRecord {
         OutgoingRecord(.quarantined, id: Array("\(position)".utf8), key: key, value: json())

@@ -23,11 +23,13 @@ extension DecisionLoop {
             owned[partition] = OwnedPartition(
                 beginToken: token, checkpointOffsets: checkpointer.newest[partition]?.positions,
                 decidedOffsets: reader.decidedInputOffsets(of: partition))
-            let events = TopicPartition(.events, partition)
-            let resumed = checkpointer.newest[partition]?.positions[events] ?? .zero
+            func first(of topic: Topic) -> Position {
+                let place = TopicPartition(topic, partition)
+                return Position(place, checkpointer.newest[partition]?.positions[place] ?? .zero)
+            }
             let takeover = Takeover(
                 ask: token, partition: partition, since: history.since, lookBack: history.lookBack,
-                firstEvent: Position(events, resumed))
+                firstEvent: first(of: .events), firstRequest: first(of: .requests))
             effects.append(.begin(takeover))
             effects.log(.notice, "this manager works on partition \(partition)")
         }

@@ -290,6 +290,8 @@ extension DecisionLoop {
 
     mutating func quarantine(_ error: JSONReadError, _ record: LogRecord) {
         let position = record.position
+        let ownership = owned[reader.journalPartition(of: position.partition)]
+        if ownership?.quarantined.contains(position, value: record.value) == true { return }
         effects.log(
             .warning,
             "\(position.partition.topic.name) \(position.partition.partition) offset "

@@ -50,6 +50,8 @@ package struct TakeoverOffsets: Sendable {
     package var heardFrom: Timestamp?
     /// The end of the journal partition.
     package var journalEnd: Offset
+    /// Those of the inputs to be read that are in quarantine already.
+    var quarantined = KnownQuarantine()
 
     package init(
         ask: UInt64, partition: Int32,

@@ -37,6 +37,8 @@ package struct OwnedPartition: Sendable {
     /// Identifies this period of ownership in the nodes' views; nil until publishing begins. An
     /// agent that sees a new value sends full reports again.
     private(set) var listener: UInt64?
+    /// The inputs that earlier owners have quarantined, and that this one may read again.
+    private(set) var quarantined = KnownQuarantine()
     var inputBarrier = InputBarrier()
     var membersEnd = MembersEnd()
 
@@ -65,7 +67,7 @@ package struct OwnedPartition: Sendable {
 
     /// - Returns: where to start in each partition of facts and requests.
     package mutating func beginReading(_ beginning: TakeoverOffsets) -> [Position] {
-        journalEnd = beginning.journalEnd
+        (journalEnd, quarantined) = (beginning.journalEnd, beginning.quarantined)
         var starts: [Position] = []
         for (input, kept) in beginning.kept where input.topic != .heartbeats {
             let start = checkpointOffsets?[input] ?? kept.lowerBound

@@ -10,4 +10,6 @@ package struct Takeover: Sendable {
     /// Where the events continue. If one waits there, heartbeats are also needed from its time: a node that has
     /// come and died while no manager ran must count as one that sends heartbeats.
     package let firstEvent: Position
+    /// Where the requests continue.
+    let firstRequest: Position
 }

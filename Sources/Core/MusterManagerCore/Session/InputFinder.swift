@@ -43,12 +43,37 @@ struct InputFinder: Sendable {
             let partition = request.partition
             let kept = try await inputs(of: partition, counts) + heartbeatRanges
             let end = try await log.range(of: TopicPartition(.journal, partition)).upperBound
-            found.append(
-                TakeoverOffsets(
-                    ask: request.ask, partition: partition, kept: kept, heartbeats: starts,
-                    heardFrom: heardFrom, journalEnd: end))
+            var offsets = TakeoverOffsets(
+                ask: request.ask, partition: partition, kept: kept, heartbeats: starts,
+                heardFrom: heardFrom, journalEnd: end)
+            // A quarantine that cannot be read must not keep a manager from its work. It then gets repetitions.
+            if let known = try? await quarantined(request, offsets) { offsets.quarantined = known }
+            found.append(offsets)
         }
         return found
+    }
+
+    /// What was quarantined since the oldest input that the takeover reads.
+    private func quarantined(_ request: Takeover, _ offsets: TakeoverOffsets) async throws
+        -> KnownQuarantine
+    {
+        if try await log.range(of: TopicPartition(.quarantine, request.partition)).isEmpty {
+            return KnownQuarantine()
+        }
+        var starts = offsets.heartbeats
+        for first in [request.firstEvent, request.firstRequest] {
+            starts[first.partition] = first.offset
+        }
+        var times: [Timestamp] = []
+        for (place, kept) in offsets.kept
+        where place.partition % journalPartitionCount == request.partition {
+            let start = max(kept.lowerBound, starts[place] ?? .zero)
+            if let first = try await log.readOne(Position(place, start)) {
+                times.append(first.appended)
+            }
+        }
+        guard let oldest = times.min() else { return KnownQuarantine() }
+        return try await KnownQuarantine(of: request.partition, since: oldest, in: log)
     }
 
     /// The retained offsets of the partitions of facts and requests that belong to a journal

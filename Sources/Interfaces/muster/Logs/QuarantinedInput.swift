@@ -43,11 +43,8 @@ extension QuarantinedInput {
         let json = JSONReader()
         for partition in try await log.partitions(of: .quarantine) {
             try await log.read(TopicPartition(.quarantine, partition), since: since) { record in
-                // Records that were not written by Muster are ignored.
-                guard let value = record.value, record.appended >= since ?? .zero,
-                    let read = try? json.read(
-                        value, .input,
-                        { root throws(JSONReadError) in try QuarantineRecord(reading: root) })
+                guard record.appended >= since ?? .zero,
+                    let read = QuarantineRecord(stored: record.value, json)
                 else { return }
                 found.append(QuarantinedInput(record: read, appended: record.appended))
             }
