@@ -71,6 +71,8 @@ channels:
         "$ref": "#/components/messages/heartbeat"
       probe:
         "$ref": "#/components/messages/probe"
+      forwarded:
+        "$ref": "#/components/messages/forwarded"
     bindings:
       kafka:
         topicConfiguration:
@@ -308,7 +310,7 @@ operations:
     action: send
     channel:
       "$ref": "#/channels/heartbeats"
-    summary: "The manager writes probes, to prove that the log works."
+    summary: "The manager writes probes, to prove that the log works, and forwards inputs to other managers."
 components:
   parameters:
     prefix:
@@ -610,6 +612,17 @@ components:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
           "$ref": "./muster.probe.v1.json"
+    forwarded:
+      name: muster.forwarded.v1
+      title: forwarded
+      summary: "Copies of inputs in a wrong partition, for the manager of their clusters."
+      traits:
+        - "$ref": "#/components/messageTraits/cloudEvent"
+        - "$ref": "#/components/messageTraits/clusterKey"
+      payload:
+        schemaFormat: "application/schema+json;version=draft-2020-12"
+        schema:
+          "$ref": "./muster.forwarded.v1.json"
     configureRequested:
       name: muster.configureRequested.v1
       title: configureRequested

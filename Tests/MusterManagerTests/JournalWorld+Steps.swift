@@ -182,7 +182,9 @@ extension JournalWorld {
         case .begin(let ask, let partition, let lookBack):
             let heartbeats = (0..<Int32(Self.partitions)).map { TopicPartition(.heartbeats, $0) }
             let places =
-                [Topic.events, .requests].map { TopicPartition($0, partition) } + heartbeats
+                [Topic.events, .requests].flatMap { topic in
+                    heartbeats.map { TopicPartition(topic, $0.partition) }
+                } + heartbeats
             let kept = places.map { (partition: $0, range: Offset.zero..<end(of: $0)) }
             var first = SortedMap<TopicPartition, Offset>()
             var from: Timestamp?

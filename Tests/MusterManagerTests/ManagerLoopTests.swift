@@ -319,7 +319,7 @@ import Testing
         #expect((world.records[commands] ?? []).map(\.value) == published)
     }
 
-    @Test func `undecided inputs of a partition that was given away are not marked as considered`()
+    @Test func `an input in a partition that was given away is still decided with its cluster`()
         async throws
     {
         var world = try await world()
@@ -338,7 +338,7 @@ import Testing
         try world.read(0, TopicPartition(.journal, home.partition), upTo: 100)
         world.say(0, .request(WorldFleet.configuration("r")))
         try world.rest(0)
-        #expect(world.audit.count(of: world.fleets[0].cluster) == 2)
+        #expect(world.audit.count(of: world.fleets[0].cluster) == 3)
         try world.rest(1)
         #expect(world.audit.count(of: world.fleets[0].cluster) == 3)
         try await world.examine(1)

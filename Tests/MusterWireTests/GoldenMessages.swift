@@ -387,6 +387,20 @@ enum GoldenMessages {
         manager: Identifier(high: 1, low: 2), version: "0.2.0", host: "db1", group: "muster",
         started: Sample.time(1), interval: .seconds(10), partitions: [0, 3])
 
+    static let subscription = Subscription(secret: Identifier(high: 5, low: 1), partitions: [0, 3])
+
+    static let forwarded: ForwardedRecords = {
+        var stretch = ForwardedRecords.Stretch(at: Position(TopicPartition(.events, 1), Offset(40)))
+        stretch.next = Offset(50)
+        stretch.copies = [
+            ForwardedRecords.Copy(
+                offset: Offset(43), appended: Sample.time(1), key: Array("n1".utf8),
+                headers: [Header(name: Array("ce_id".utf8), value: Array("7".utf8))],
+                value: Array("{}".utf8))
+        ]
+        return ForwardedRecords(secret: subscription.secret, stretches: [stretch])
+    }()
+
     static let quarantined: [(name: String, record: QuarantineRecord)] = [
         (
             "quarantined",
@@ -485,6 +499,12 @@ enum GoldenMessages {
             GoldenMessage(
                 name: "probe", type: .probe,
                 record: ProbeRecord(manager: manager.manager).outgoing(name: "0/2500")),
+            GoldenMessage(
+                name: "subscription", type: .probe,
+                record: ProbeRecord(manager: manager.manager, subscription: subscription).outgoing(
+                    name: "0/5000")),
+            GoldenMessage(
+                name: "forwarded", type: .forwarded, record: forwarded.outgoing(name: "7")),
         ]
         + quarantined.map {
             GoldenMessage(name: $0.name, type: .quarantined, record: $0.record.outgoing())

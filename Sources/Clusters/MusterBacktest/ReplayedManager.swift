@@ -212,7 +212,9 @@ struct ReplayedManager {
     /// Only earlier records exist at the start. All others are new.
     private func beginning(_ ask: UInt64, _ partition: Int32) -> TakeoverOffsets {
         let shares = Int32(clamping: loop.reader.header?.partitions ?? 1)
-        let kept = starts.filter { $0.key.partition % shares == partition }.map {
+        let kept = starts.filter {
+            $0.key.topic != .heartbeats || $0.key.partition % shares == partition
+        }.map {
             (partition: $0.key, range: $0.value..<(backlog[$0.key] ?? $0.value))
         }
         var heartbeats = SortedMap<TopicPartition, Offset>()

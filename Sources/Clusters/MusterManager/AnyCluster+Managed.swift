@@ -30,6 +30,11 @@ extension AnyCluster: ManagedState {
 
     package func knows(_ node: NodeID) -> Bool { either({ $0.knows(node) }, { $0.knows(node) }) }
 
+    package func deadline(endedBy decision: AnyDecision) -> Timestamp? {
+        either(
+            { $0.deadline(endedBy: decision.ofList) }, { $0.deadline(endedBy: decision.described) })
+    }
+
     package func viewsChanged(by decision: AnyDecision) -> [(node: NodeID, isForgotten: Bool)] {
         either(
             { $0.viewsChanged(by: decision.ofList) }, { $0.viewsChanged(by: decision.described) })

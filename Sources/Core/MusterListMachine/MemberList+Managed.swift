@@ -44,6 +44,10 @@ extension MemberList: ManagedState {
 
     package func knows(_ node: NodeID) -> Bool { nodes[node] != nil }
 
+    package func deadline(endedBy decision: ListDecision) -> Timestamp? {
+        decision.memberChanges.compactMap { nodes[$0.node]?.removal?.due }.max()
+    }
+
     package func viewsChanged(by decision: ListDecision) -> [(node: NodeID, isForgotten: Bool)] {
         var changed = decision.changedViews
         // The policy says which nodes are watched.

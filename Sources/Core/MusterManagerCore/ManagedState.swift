@@ -36,6 +36,9 @@ package protocol ManagedState: ClusterFold where Decision: ManagedDecision {
     /// Whether the state has a node of that name.
     func knows(_ node: NodeID) -> Bool
 
+    /// When the delay has ended that lets a decision start a removal; nil if there was none.
+    func deadline(endedBy decision: Decision) -> Timestamp?
+
     /// The nodes whose views an accepted decision has changed or removed. This state is that of the decision,
     /// or a later one.
     func viewsChanged(by decision: Decision) -> [(node: NodeID, isForgotten: Bool)]

@@ -101,11 +101,20 @@ package final class RecordBatch: @unchecked Sendable {
         return headers
     }
 
-    /// Whether a record is a manager's probe. The key spares heartbeats the decoding of their headers.
+    /// Whether a record is a manager's probe.
     package func isProbe(at index: Int) -> Bool {
-        guard let key = views[index].key, key.count == ProbeRecord.key.count else { return false }
-        return key.elementsEqual(ProbeRecord.key)
-            && headers(at: index).contains(ProbeRecord.typeHeader)
+        has(ProbeRecord.key, ProbeRecord.typeHeader, at: index)
+    }
+
+    /// Whether a record has `ForwardedRecords`.
+    package func isForwarding(at index: Int) -> Bool {
+        has(ForwardedRecords.key, ForwardedRecords.typeHeader, at: index)
+    }
+
+    /// The key spares heartbeats the decoding of their headers.
+    private func has(_ key: [UInt8], _ header: Header, at index: Int) -> Bool {
+        guard let found = views[index].key, found.count == key.count else { return false }
+        return found.elementsEqual(key) && headers(at: index).contains(header)
     }
 
     /// Calls `body` with each header of a record, in order. Name and value are borrowed for the

@@ -49,6 +49,13 @@ extension ClusterState: ManagedState {
 
     package func knows(_ node: NodeID) -> Bool { nodes[node] != nil }
 
+    package func deadline(endedBy decision: Decision) -> Timestamp? {
+        decision.events.compactMap { event in
+            guard case .change(.started(let change, _)) = event else { return nil }
+            return nodes[change.node]?.removal?.due
+        }.max()
+    }
+
     package func viewsChanged(by decision: Decision) -> [(node: NodeID, isForgotten: Bool)] {
         decision.events.flatMap { event -> [(node: NodeID, isForgotten: Bool)] in
             if case .node(.forgotten(let node)) = event { return [(node, true)] }

@@ -3,13 +3,19 @@ package import MusterManager
 package import MusterModel
 
 extension SimulatedLog {
+    /// The partitions of facts, requests and heartbeats.
+    package var inputPartitions: [TopicPartition] {
+        [Topic.events, .requests, .heartbeats].flatMap(partitions)
+    }
+
     /// The answer to `LoopEffect.begin`.
-    ///
-    /// - Parameter inputs: the partitions of facts, requests and heartbeats that the manager reads.
-    package func offsets(for takeover: Takeover, inputs: [TopicPartition]) -> TakeoverOffsets {
+    package func offsets(for takeover: Takeover) -> TakeoverOffsets {
         let (ask, partition, lookBack) = (takeover.ask, takeover.partition, takeover.lookBack)
-        let since = [takeover.since, record(at: takeover.firstEvent)?.appended].compactMap { $0 }
-            .min()
+        let inputs = inputPartitions
+        let waiting = partitions(of: .events).compactMap {
+            record(at: Position($0, takeover.resumed[$0] ?? .zero))?.appended
+        }
+        let since = (waiting + [takeover.since].compactMap { $0 }).min()
         var heartbeats = SortedMap<TopicPartition, Offset>()
         var heardFrom: Timestamp?
         for place in inputs where place.topic == .heartbeats {

@@ -12,7 +12,7 @@ struct CheckpointerTests {
         owned[0] = ComponentSamples.partition(checkpoint: 20, end: 20)
         var effects = LoopEffectBuffer()
         checkpointer.begin(
-            owned, queuedInputs: queued, reader, isFinal: false, now: .zero, &effects)
+            owned, queuedInputs: { _ in queued }, reader, isFinal: false, now: .zero, &effects)
     }
 
     @Test mutating func `a checkpoint waits until the journal is read to its end`() throws {
@@ -28,14 +28,14 @@ struct CheckpointerTests {
     @Test mutating func `a checkpoint passes no input that was queued at its beginning`() throws {
         let reader = try ComponentSamples.reader()
         begin(reader, queued: [ComponentSamples.request(at: 19)])
-        let offsets = checkpointer.finish(before: [], reader)
+        let offsets = checkpointer.finish { _ in [] }
         #expect(offsets[0] == ComponentSamples.requests(upTo: 19))
     }
 
     @Test mutating func `a checkpoint passes no input that a reset has returned since`() throws {
         let reader = try ComponentSamples.reader()
         begin(reader)
-        let offsets = checkpointer.finish(before: [ComponentSamples.request(at: 17)], reader)
+        let offsets = checkpointer.finish { _ in [ComponentSamples.request(at: 17)] }
         #expect(offsets[0] == ComponentSamples.requests(upTo: 17))
     }
 }

@@ -33,12 +33,12 @@ enum ComponentSamples {
     /// A partition that has begun to read the requests.
     static func partition(checkpoint: UInt64, end: UInt64) -> OwnedPartition {
         var partition = OwnedPartition(
-            beginToken: 1, checkpointOffsets: requests(upTo: checkpoint),
+            0, of: 1, beginToken: 1, checkpointOffsets: requests(upTo: checkpoint),
             decidedOffsets: SortedMap())
         let offsets = TakeoverOffsets(
             ask: 1, partition: 0, kept: [(requests, Offset(0)..<Offset(end))],
             heartbeats: SortedMap(), journalEnd: Offset(2))
-        _ = partition.beginReading(offsets)
+        partition.beginReading(offsets)
         return partition
     }
 }

@@ -39,6 +39,12 @@ struct InputLedgerTests {
         #expect(unfinished == [8, 9])
     }
 
+    @Test mutating func `released inputs no longer count as considered`() {
+        ledger.release()
+        #expect(unfinished.isEmpty)
+        #expect(ledger.consideredOffsets(beyond: SortedMap()) == [ComponentSamples.request(at: 7)])
+    }
+
     @Test mutating func `no checkpoint may pass an input that is left to another manager`() {
         ledger.leaveEverythingToOtherManager()
         #expect(unfinished == [7])

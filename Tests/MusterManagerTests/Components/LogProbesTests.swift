@@ -13,7 +13,8 @@ struct LogProbesTests {
 
     /// - Returns: the tokens of the appends.
     private mutating func send(at seconds: Int) -> [UInt64] {
-        probes.sendWhatIsDue(lease: lease, by: .zero, now: .seconds(seconds), &effects)
+        probes.sendWhatIsDue(
+            lease: lease, ProbeRecord(manager: .zero), now: .seconds(seconds), &effects)
         return effects.takeAll().compactMap {
             if case .append(let token, _) = $0 { token } else { nil }
         }

@@ -90,17 +90,21 @@ class Figures:
             share = (processor_seconds(manager) - before) / (time.monotonic() - start)
             show(f"{size} nodes only send heartbeats", f"{100 * share:.1f} % of a core")
 
+    def busiest_manager(self, count: int, events: Iterator[Event], keyed: bool) -> tuple[float, int]:
+        """Its processor time and its peak memory."""
+        with self.log() as log:
+            managers = [log.add_manager() for _ in range(count)]
+            log.wait_shared(count)
+            log.settle()
+            log.wait_commands(log.send(events, keyed))
+            return max(map(processor_seconds, managers)), max(map(peak_megabytes, managers))
+
     def sharing(self) -> None:
-        costs = []
-        for count in 1, 4:
-            with self.log() as log:
-                managers = [log.add_manager() for _ in range(count)]
-                log.wait_shared(count)
-                log.wait_commands(log.send(lists(240, self.size(1000))))
-                costs.append((max(map(processor_seconds, managers)), max(map(peak_megabytes, managers))))
-        (alone, memory_alone), (shared, memory_shared) = costs
-        show("the busiest of four managers, beside one: processor time", f"{shared:.1f} of {alone:.1f} s, {shared / alone:.2f}")
-        show("the same: peak memory", f"{memory_shared} of {memory_alone} MB, {memory_shared / memory_alone:.2f}")
+        for name, events, keyed in ("", lists, True), (", without a key", lists_without_data, False):
+            (alone, memory_alone), (shared, memory_shared) = (
+                self.busiest_manager(count, events(240, self.size(1000)), keyed) for count in (1, 4))
+            show(f"the busiest of four managers, beside one{name}: processor time", f"{shared:.1f} of {alone:.1f} s, {shared / alone:.2f}")
+            show("the same: peak memory", f"{memory_shared} of {memory_alone} MB, {memory_shared / memory_alone:.2f}")
 
     def takeover(self) -> None:
         for how in signal.SIGTERM, signal.SIGKILL:

@@ -190,7 +190,9 @@ Wanted(cluster, h) == Home[cluster] = h
 
    - owns: whether it works on the partition.
    - catchUp: the end of the journal when this work began.
-   - position, positions: how far it has read the journal and the inputs.
+   - position: how far it has read the journal.
+   - positions: how far its worker has read each partition of the inputs.
+   - resumed: where that worker has begun in its own partition of the inputs.
 
    For the whole manager:
 
@@ -198,12 +200,14 @@ Wanted(cluster, h) == Home[cluster] = h
    - sends: submitted appends, in order. isKnown says whether the manager still waits for the
      result.
    - life: the number of the process, so that ids are never used again. *)
-NoCheckpoint == [of |-> {}, positions |-> Zero, ends |-> Zero]
+Unread == [h \in Partitions |-> Zero]
+
+NoCheckpoint == [of |-> {}, positions |-> Unread, ends |-> Zero]
 
 Absent(life) ==
     [isAlive |-> FALSE, life |-> life, grown |-> FALSE, owns |-> {}, catchUp |-> Zero,
-     position |-> Zero, positions |-> Zero, checkpointing |-> NoCheckpoint, pending |-> {},
-     sends |-> <<>>,
+     position |-> Zero, positions |-> Unread, resumed |-> Zero, checkpointing |-> NoCheckpoint,
+     pending |-> {}, sends |-> <<>>,
      confirmed |-> [c \in Clusters |-> <<>>], ahead |-> [c \in Clusters |-> <<>>],
      places |-> [c \in Clusters |-> <<>>], waiting |-> [c \in Clusters |-> <<>>],
      queue |-> [c \in Clusters |-> <<>>], reset |-> [c \in Clusters |-> 0],
@@ -230,18 +234,24 @@ Publishes(mgr, h) == h \in mgr.owns /\ mgr.position[h] >= mgr.catchUp[h]
 StartPublishing(mgr, h) ==
     [mgr EXCEPT !.pending = @ \cup OutstandingAt(mgr, h)]
 
-(* `assign` and `begin`: the work on a partition begins at the position of a checkpoint. All
-   inputs before it were considered, by whichever manager (`settle`). Decisions may say so. *)
-BeginShare(mgr, p, from) ==
-    LET begun == [mgr EXCEPT !.owns = @ \cup {p}, !.catchUp[p] = Len(journal[p]),
-                             !.positions[p] = from,
-                             !.settled = [c \in Clusters |-> [@[c] EXCEPT ![p] = Max(@, from)]],
-                             !.considered = [c \in Clusters |-> [@[c] EXCEPT ![p] = Max(@, from)]]]
-    IN IF begun.position[p] >= begun.catchUp[p] THEN StartPublishing(begun, p) ELSE begun
+ClustersOf(h) == {c \in Clusters : Home[c] = h}
+
+(* `assign` and `begin`: a worker begins in each partition of the inputs at the position of that
+   partition's checkpoint. All inputs before it were considered, by whichever manager (`start`).
+   Decisions may say so. *)
+BeginShare(mgr, h, from) ==
+    LET started(old) == [c \in Clusters |-> IF Home[c] = h THEN Upper(old[c], from) ELSE old[c]]
+        begun == [mgr EXCEPT !.owns = @ \cup {h}, !.catchUp[h] = Len(journal[h]),
+                             !.positions[h] = from, !.resumed[h] = from[h],
+                             !.settled = started(@), !.considered = started(@)]
+    IN IF begun.position[h] >= begun.catchUp[h] THEN StartPublishing(begun, h) ELSE begun
 
 (* Every checkpoint stays valid forever, and without one, inputs are read from the start. So a
    manager may resume at any checkpoint. *)
 ResumeAt(p) == {0} \cup {k.position : k \in {k \in checkpoints : k.p = p}}
+
+Resumptions == {from \in [Partitions -> UNION {ResumeAt(p) : p \in Partitions}] :
+                   \A p \in Partitions : from[p] \in ResumeAt(p)}
 
 Loaded(m, life) ==
     LET mgr == [Absent(life) EXCEPT !.isAlive = TRUE, !.grown = grown,
@@ -254,7 +264,7 @@ RECURSIVE WithShares(_, _, _)
 WithShares(mgr, todo, resume) ==
     IF todo = {} THEN mgr
     ELSE LET p == CHOOSE p \in todo : TRUE
-         IN WithShares(BeginShare(mgr, p, resume[p]), todo \ {p}, resume)
+         IN WithShares(BeginShare(mgr, p, resume), todo \ {p}, resume)
 
 (* Start. A process first reads the journal to its current end, and uses snapshots if there are
    any. SnapshotsAgree checks that the result does not depend on the snapshots, so the model
@@ -263,8 +273,7 @@ WithShares(mgr, todo, resume) ==
    Otherwise it waits until it gets a partition. *)
 Start(m) ==
     /\ ~managers[m].isAlive
-    /\ \E resume \in [Partitions -> UNION {ResumeAt(p) : p \in Partitions}] :
-        /\ \A p \in Partitions : resume[p] \in ResumeAt(p)
+    /\ \E resume \in Resumptions :
         /\ Shared \/ resume = Zero
         /\ managers' = [managers EXCEPT ![m] =
                WithShares(Loaded(m, @.life), IF Shared THEN Partitions ELSE {}, resume)]
@@ -324,18 +333,23 @@ AfterConsidering(m, mgr, c, x) ==
     IN IF IsPassed(StateOf(mgr.confirmed[c]), x) THEN mgr
        ELSE [said EXCEPT !.waiting[c] = Append(@, entry)]
 
-(* ReadInput (`readInput`, `take`). The owner of a partition reads its next input and considers
-   it, unless earlier inputs of the cluster wait, a reset is in progress, or too many decisions
-   are in flight. In these cases the input goes to the queue. The model does this only if inputs
-   of another cluster follow. Otherwise there is no difference between an input in the queue and
-   one that was not read. *)
-ReadInput(m, p) ==
+(* ReadInput (`readInputs`, `take`). The worker of h reads its next input of partition p, and passes
+   over one that is about a cluster of another worker. It does not matter whether it gets the input
+   from the log or from a `Forwarder`: it takes a stretch only if that joins on to its position.
+
+   It considers the input, unless earlier inputs of the cluster wait, a reset is in progress, or too
+   many decisions are in flight. In these cases the input goes to the queue. The model does this
+   only if inputs of another cluster follow. Otherwise there is no difference between an input in
+   the queue and one that was not read. *)
+ReadInput(m, h, p) ==
     LET mgr == managers[m]
-        x == [p |-> p, offset |-> mgr.positions[p] + 1]
+        x == [p |-> p, offset |-> mgr.positions[h][p] + 1]
         c == inputs[p][x.offset].cluster
-        read == [mgr EXCEPT !.positions[p] = x.offset]
-    IN /\ mgr.isAlive /\ p \in mgr.owns /\ x.offset <= Len(inputs[p])
-       /\ IF ~Stopped(m, mgr.confirmed[c]) /\ IsFree(mgr, c) /\ HasRoom(mgr, c)
+        read == [mgr EXCEPT !.positions[h][p] = x.offset]
+    IN /\ mgr.isAlive /\ h \in mgr.owns /\ x.offset <= Len(inputs[p])
+       /\ p = h \/ ClustersOf(h) # {}
+       /\ IF Home[c] # h THEN managers' = [managers EXCEPT ![m] = read]
+          ELSE IF ~Stopped(m, mgr.confirmed[c]) /\ IsFree(mgr, c) /\ HasRoom(mgr, c)
           THEN managers' = [managers EXCEPT ![m] = AfterConsidering(m, read, c, x)]
           ELSE /\ \E o \in x.offset..Len(inputs[p]) : inputs[p][o].cluster # c
                /\ managers' = [managers EXCEPT ![m] = [read EXCEPT !.queue[c] = Append(@, x)]]
@@ -636,19 +650,14 @@ IsOpen(mgr, c, w) ==
     \/ w.own > Len(mgr.confirmed[c])
     \/ w.basis > Len(mgr.confirmed[c])
 
-Lowered(mgr, position, p) ==
+Lowered(mgr, position, h, p) ==
     LET open == [c \in Clusters |->
                     LET isOpen(w) == IsOpen(mgr, c, w) IN SelectSeq(mgr.waiting[c], isOpen)]
-    IN BelowAll(BelowAll(position, mgr.queue, Clusters, p), open, Clusters, p)
+    IN BelowAll(BelowAll(position, mgr.queue, ClustersOf(h), p), open, ClustersOf(h), p)
 
 (* The current end of each journal partition, as reported by the log. The manager's own reading
    position would not show how much is left to read. *)
 Fence == [h \in Partitions |-> Len(journal[h])]
-
-(* `FollowedPartitions`. A manager reads at least its own partitions of the journal, and those of
-   the clusters whose inputs it has read and not seen covered. A checkpoint waits for no other. *)
-Followed(mgr) ==
-    mgr.owns \cup {Home[c] : c \in {c \in Clusters : mgr.waiting[c] # <<>> \/ mgr.queue[c] # <<>>}}
 
 (* CheckpointIfDue (`checkpointIfDue`). Starts a checkpoint: notes the positions of the
    considered inputs, before all inputs in the queue, and asks the log for the end of the
@@ -659,9 +668,9 @@ CheckpointIfDue(m) ==
        /\ Spend("checkpoint")
        /\ managers' = [managers EXCEPT ![m].checkpointing =
               [of |-> mgr.owns,
-               positions |-> [p \in Partitions |-> IF p \in mgr.owns
-                   THEN BelowAll(mgr.positions[p], mgr.queue, Clusters, p) ELSE 0],
-               ends |-> [h \in Partitions |-> IF h \in Followed(mgr) THEN Fence[h] ELSE 0]]]
+               positions |-> [h \in Partitions |-> [p \in Partitions |->
+                   BelowAll(mgr.positions[h][p], mgr.queue, ClustersOf(h), p)]],
+               ends |-> [h \in Partitions |-> IF h \in mgr.owns THEN Fence[h] ELSE 0]]]
        /\ UNCHANGED <<inputs, journal, accepted, orphans, checkpoints, snapshots, commands, agent,
                       grown, now>>
 
@@ -676,7 +685,8 @@ Floor(mgr, h) ==
 
 (* `forget`: inputs before the checkpoint need not wait any more, but still count as considered. *)
 Forget(mgr, positions, of) ==
-    LET isPassed(w) == w.p \in of /\ w.offset <= positions[w.p]
+    LET home(w) == Home[inputs[w.p][w.offset].cluster]
+        isPassed(w) == home(w) \in of /\ w.offset <= positions[home(w)][w.p]
         isLeft(w) == ~isPassed(w)
         passed(c, p) == {w.offset : w \in {mgr.waiting[c][i] : i \in
                             {i \in 1..Len(mgr.waiting[c]) :
@@ -687,6 +697,16 @@ Forget(mgr, positions, of) ==
             !.settled = [c \in Clusters |-> [p \in Partitions |->
                 IF passed(c, p) = {} THEN @[c][p] ELSE Max(@[c][p], most(passed(c, p)))]]]
 
+(* `MisplacedInputs`: a checkpoint stays before each input of another worker's cluster, until that
+   worker has given a receipt for it. *)
+HasReceipt(p, o, considered) ==
+    LET h == Home[inputs[p][o].cluster]
+    IN considered[h][p] >= o \/ \E k \in checkpoints : k.p = h /\ k.receipts[p] >= o
+
+HeldBack(mgr, considered, p) ==
+    LET open == {o \in (mgr.resumed[p] + 1)..considered[p][p] : ~HasReceipt(p, o, considered)}
+    IN IF open = {} THEN considered[p][p] ELSE Least(open) - 1
+
 (* FinishCheckpointIfRead (`finishCheckpointIfRead`). When the journal was read to the noted
    ends, the positions are written, before all inputs that are still open. If a record of another
    manager was read meanwhile, the cluster was reset, and its inputs were considered again or are
@@ -696,12 +716,13 @@ Forget(mgr, positions, of) ==
 FinishCheckpointIfRead(m) ==
     LET mgr == managers[m]
         current == mgr.checkpointing
-        positions == [p \in Partitions |-> Lowered(mgr, current.positions[p], p)]
+        positions == [h \in Partitions |-> [p \in Partitions |->
+                         Lowered(mgr, current.positions[h][p], h, p)]]
     IN /\ mgr.isAlive /\ current.of # {}
        /\ \A h \in Partitions : mgr.position[h] >= current.ends[h]
        /\ checkpoints' = checkpoints \cup
-              {[p |-> p, position |-> positions[p], floor |-> Floor(mgr, p).floor,
-                known |-> Floor(mgr, p).known] : p \in current.of}
+              {[p |-> p, position |-> HeldBack(mgr, positions, p), receipts |-> positions[p],
+                floor |-> Floor(mgr, p).floor, known |-> Floor(mgr, p).known] : p \in current.of}
        /\ managers' = [managers EXCEPT ![m] =
               [Forget(mgr, positions, current.of) EXCEPT !.checkpointing = NoCheckpoint]]
        /\ UNCHANGED <<inputs, journal, accepted, orphans, snapshots, commands, agent, grown, now,
@@ -759,7 +780,7 @@ Assign(m, p) ==
     IN /\ mgr.isAlive /\ p \notin mgr.owns
        /\ m \in Steady \/ left.move > 0
        /\ left' = IF m \in Steady THEN left ELSE [left EXCEPT !.move = @ - 1]
-       /\ \E from \in ResumeAt(p) : managers' = [managers EXCEPT ![m] = BeginShare(mgr, p, from)]
+       /\ \E from \in Resumptions : managers' = [managers EXCEPT ![m] = BeginShare(mgr, p, from)]
        /\ UNCHANGED <<inputs, journal, accepted, orphans, checkpoints, snapshots, commands, agent,
                       grown, now>>
 
@@ -767,18 +788,17 @@ Assign(m, p) ==
    If the state on which they had no effect is lost, this manager does not consider them again. *)
 ConsideredAfterRelease(mgr, c, p) == mgr.settled[c][p]
 
-Released(mgr, p) ==
-    LET isLeft(x) == x.p # p
-    IN [mgr EXCEPT !.owns = @ \ {p}, !.positions[p] = 0, !.catchUp[p] = 0,
-                   !.checkpointing = IF @.of \subseteq {p} THEN NoCheckpoint
-                                     ELSE [@ EXCEPT !.of = @ \ {p}, !.positions[p] = 0],
-                   !.queue = [c \in Clusters |-> SelectSeq(@[c], isLeft)],
-                   !.waiting = [c \in Clusters |-> SelectSeq(@[c], isLeft)],
-                   !.considered = [c \in Clusters |->
-                                      [@[c] EXCEPT ![p] = ConsideredAfterRelease(mgr, c, p)]]]
+Released(mgr, h) ==
+    LET emptied(old) == [c \in Clusters |-> IF Home[c] = h THEN <<>> ELSE old[c]]
+    IN [mgr EXCEPT !.owns = @ \ {h}, !.positions[h] = Zero, !.resumed[h] = 0, !.catchUp[h] = 0,
+                   !.checkpointing = IF @.of \subseteq {h} THEN NoCheckpoint
+                                     ELSE [@ EXCEPT !.of = @ \ {h}, !.positions[h] = Zero],
+                   !.queue = emptied(@), !.waiting = emptied(@),
+                   !.considered = [c \in Clusters |-> IF Home[c] # h THEN @[c] ELSE
+                                      [p \in Partitions |-> ConsideredAfterRelease(mgr, c, p)]]]
 
-(* Release (`release`). A manager loses a partition. Its inputs no longer wait. Decisions in
-   flight continue, and the new owner publishes their commands. *)
+(* Release (`release`). A manager loses a partition. The inputs of its clusters no longer wait.
+   Decisions in flight continue, and the new owner publishes their commands. *)
 Release(m, p) ==
     LET mgr == managers[m]
     IN /\ mgr.isAlive /\ p \in mgr.owns
@@ -867,7 +887,7 @@ Init ==
    possible, forever, and restart after a crash. This is the only fairness condition. Other
    managers may pause forever at any point. Orphans and faults need not occur. *)
 Works(m) ==
-    \/ \E p \in Partitions : ReadInput(m, p)
+    \/ \E h, p \in Partitions : ReadInput(m, h, p)
     \/ \E c \in Clusters : ConsiderQueue(m, c)
     \/ Land(m)
     \/ Acknowledge(m)

@@ -16,9 +16,9 @@ AsksNobody == Zero
 
 IgnoresTheBasis(mgr, c, w) == w.own > Len(mgr.confirmed[c])
 
-ReadingPosition(mgr, position, p) == position
+ReadingPosition(mgr, position, h, p) == position
 
-AsFarAsRead(mgr, c, state, x) == Upper(state.next, mgr.positions)
+AsFarAsRead(mgr, c, state, x) == Upper(state.next, mgr.positions[Home[c]])
 
 RedoesBackwards(waiting) ==
     [queue |-> [i \in 1..Len(waiting) |->
@@ -75,5 +75,7 @@ ForgetsHead(log) ==
     ELSE Append(ForgetsHead(Take(log, Len(log) - 1)), Last(log))
 
 KeepsConsidered(mgr, c, p) == mgr.considered[c][p]
+
+NeedsNoReceipt(p, o, considered) == TRUE
 
 =============================================================================

@@ -34,6 +34,12 @@ SnapshotsBudget == [Nil EXCEPT !.snapshot = 2, !.reorder = 1, !.checkpoint = 1]
 PartitionsPlan == <<In(2, "a", "whenOn"), In(1, "a", "toggle")>>
 PartitionsBudget == [Nil EXCEPT !.move = 1, !.heard = 1]
 
+ReceiptsPlan == <<In(2, "a", "toggle")>>
+ReceiptsBudget == [Nil EXCEPT !.move = 2, !.checkpoint = 2, !.heard = 1]
+
+ReleasesPlan == Of("a", <<"whenOn">>)
+ReleasesBudget == [Nil EXCEPT !.move = 2, !.heard = 1, !.timer = 1]
+
 CommandsPlan == Of("a", <<"order">>)
 CommandsBudget == [Nil EXCEPT !.crash = 1, !.agent = 1, !.node = 1, !.report = 1, !.time = 1]
 

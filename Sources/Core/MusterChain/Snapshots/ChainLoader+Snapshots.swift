@@ -104,6 +104,8 @@ extension ChainLoader {
 
     /// How many records are read over rather than leapt over.
     private static var leapMin: UInt64 { 4096 }
+    /// So many records are fetched one by one. Those between them can have a million decisions.
+    private static var singleReadsMax: Int { 3 }
 
     /// The hashes of the records at those offsets, as far as there are any: read in one pass, which
     /// leaps where they lie far apart.
@@ -111,9 +113,13 @@ extension ChainLoader {
         at offsets: [Offset], of place: TopicPartition, _ range: Range<Offset>, _ log: any EventLog
     ) async throws -> [Offset: Hash] {
         var wanted = Set(offsets).filter { range.contains($0) }.sorted()[...]
-        if wanted.count == 1, let offset = wanted.first {
-            let value = try await log.readOne(Position(place, offset))?.value
-            return value.map { [offset: SHA256.hash(of: $0)] } ?? [:]
+        if wanted.count <= Self.singleReadsMax {
+            var found: [Offset: Hash] = [:]
+            for offset in wanted {
+                let value = try await log.readOne(Position(place, offset))?.value
+                found[offset] = value.map { SHA256.hash(of: $0) }
+            }
+            return found
         }
         guard var position = wanted.first else { return [:] }
         return try await log.withReader(for: .history) { reader in

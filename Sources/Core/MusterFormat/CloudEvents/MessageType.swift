@@ -13,6 +13,7 @@ package struct MessageType: Hashable, Sendable {
     package static let groupObserved = MessageType(name: "muster.groupObserved.v1", topic: .events)
     package static let heartbeat = MessageType(name: "muster.heartbeat.v1", topic: .heartbeats)
     package static let probe = MessageType(name: "muster.probe.v1", topic: .heartbeats)
+    package static let forwarded = MessageType(name: "muster.forwarded.v1", topic: .heartbeats)
     package static let journal = MessageType(name: "muster.journal.v1", topic: .journal)
     package static let decision = MessageType(name: "muster.decision.v1", topic: .journal)
     package static let member = MessageType(name: "muster.member.v1", topic: .members)
@@ -29,7 +30,7 @@ package struct MessageType: Hashable, Sendable {
     }
 
     /// Whether others publish it for a manager to read.
-    package var isInput: Bool { topic.isInput && self != .probe }
+    package var isInput: Bool { topic.isInput && self != .probe && self != .forwarded }
 
     /// The name without prefix and version.
     package var shortName: String { String(name.dropFirst("muster.".count).dropLast(".v1".count)) }

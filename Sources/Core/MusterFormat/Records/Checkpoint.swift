@@ -4,8 +4,11 @@ package import MusterValues
 /// stays valid; an old one only costs time.
 package struct Checkpoint: Hashable, Sendable {
     package var partition: Int32
-    /// The next offset of each input partition.
+    /// The next offset of each of its input partitions. All earlier inputs are considered, of whichever cluster.
     package var positions: SortedMap<TopicPartition, Offset>
+    /// For other input partitions: the inputs of this partition's clusters before that offset are considered.
+    /// Their owners need that to move their own `positions`.
+    package var receipts = SortedMap<TopicPartition, Offset>()
     /// An offset of the journal partition. Every cluster with a record before it has a snapshot.
     package var journalFloor: Offset
     /// The version of the fold of those snapshots.
@@ -49,6 +52,7 @@ package struct Checkpoint: Hashable, Sendable {
     private static let silencesHeader = Array("silences".utf8)
     private static let unchangedHeader = Array("unchanged".utf8)
     private static let gapsHeader = Array("gaps".utf8)
+    private static let receiptsHeader = Array("receipts".utf8)
     /// Larger summaries are left out, so that the log never refuses a checkpoint for its size.
     private static let silencesBytesMax = 512 << 10
 
@@ -62,6 +66,9 @@ package struct Checkpoint: Hashable, Sendable {
         if let time = headers.first(where: { $0.name == Self.gapsHeader })?.value {
             gapsCountedUntil = Int64(String(decoding: time, as: UTF8.self)).map(
                 Timestamp.init(milliseconds:))
+        }
+        if let value = headers.first(where: { $0.name == Self.receiptsHeader })?.value {
+            receipts = try reader.read(value, .input, SortedMap.init(reading:))
         }
         guard let header = headers.first(where: { $0.name == Self.marksHeader }) else { return }
         marks = try reader.read(header.value ?? [], .input, SortedMap.init(reading:))
@@ -78,6 +85,9 @@ package struct Checkpoint: Hashable, Sendable {
             key: Self.key(of: partition), value: value)
         if !marks.isEmpty {
             record.headers.append(Header(name: Self.marksHeader, value: marks.json()))
+        }
+        if !receipts.isEmpty {
+            record.headers.append(Header(name: Self.receiptsHeader, value: receipts.json()))
         }
         if let unchanged {
             record.headers.append(Header(name: Self.unchangedHeader, value: unchanged))

@@ -2,16 +2,21 @@ package import MusterValues
 
 /// A record that a manager writes to the topic `heartbeats` and reads back, to prove that the log works.
 ///
-/// Its content decides nothing: a manager knows its own probes by the offsets that the log has acknowledged.
+/// A manager knows its own probes by the offsets that the log has acknowledged.
 package struct ProbeRecord: Hashable, Sendable {
     package var manager: Identifier
+    /// What it asks the owner of the probe's partition to forward; nil if nothing.
+    package var subscription: Subscription?
 
     /// The key of all probes. No cluster has this name.
     package static let key = Array("m/probe".utf8)
     /// The header with the type of a probe.
     package static let typeHeader = Header(.type, MessageType.probe.nameBytes)
 
-    package init(manager: Identifier) { self.manager = manager }
+    package init(manager: Identifier, subscription: Subscription? = nil) {
+        self.manager = manager
+        self.subscription = subscription
+    }
 
     /// The record for the log.
     ///
@@ -30,5 +35,6 @@ extension ProbeRecord: WireObject {
             "A manager's proof that the log works. Key m/probe, in each partition. Only managers write it, and other readers skip it."
         )
         try field("manager", &manager, "The id of its process.")
+        try field("subscription", &subscription, "What the owner of the partition is to forward.")
     }
 }

@@ -25,6 +25,8 @@ package struct Checkpointer: Sendable {
     private(set) var newest = SortedMap<Int32, Checkpoint>()
     /// Whether the last checkpoint before a shutdown is made.
     private(set) var hasFinalCheckpoint = false
+    /// The own partitions whose last checkpoint in the log is not the newest one.
+    private var overwritten: Set<Int32> = []
     private let interval: Duration
     private var due: Duration = .zero
     private var draft: Draft?
@@ -39,10 +41,12 @@ package struct Checkpointer: Sendable {
         var journalEnds: [Int32: Offset] = [:]
         let isFinal: Bool
 
-        mutating func keepBefore(_ inputs: [Position], _ reader: ChainReader<some ClusterFold>) {
-            for input in inputs {
-                offsets.update(reader.journalPartition(of: input.partition)) { found in
-                    found.update(input.partition) { $0 = min($0, input.offset) }
+        mutating func keepBefore(_ inputs: (Int32) -> [Position]) {
+            for partition in offsets.keys {
+                offsets.update(partition) { found in
+                    for input in inputs(partition) {
+                        found.update(input.partition) { $0 = min($0, input.offset) }
+                    }
                 }
             }
         }
@@ -58,6 +62,17 @@ package struct Checkpointer: Sendable {
 
     /// Takes a checkpoint that was read from the log.
     mutating func adopt(_ checkpoint: Checkpoint) { newest[checkpoint.partition] = checkpoint }
+
+    /// Takes a checkpoint of an own partition that was read from the log. Its last owner may have written it late,
+    /// and other managers wait for the receipts.
+    mutating func compare(_ read: Checkpoint) {
+        let own = newest[read.partition]
+        if own?.positions == read.positions, own?.receipts == read.receipts {
+            overwritten.remove(read.partition)
+        } else {
+            overwritten.insert(read.partition)
+        }
+    }
 
     /// Takes what a loader has found for a partition, which may be nothing.
     mutating func replace(of partition: Int32, with loaded: [Checkpoint]) {
@@ -79,8 +94,10 @@ package struct Checkpointer: Sendable {
     }
 
     /// Notes how far the inputs are considered, and asks for the ends of the journal.
+    ///
+    /// - Parameter queuedInputs: gives those of a partition's clusters.
     package mutating func begin(
-        _ owned: SortedMap<Int32, OwnedPartition>, queuedInputs: [Position],
+        _ owned: SortedMap<Int32, OwnedPartition>, queuedInputs: (Int32) -> [Position],
         _ reader: ChainReader<some ClusterFold>, isFinal: Bool, now: Duration,
         _ effects: inout LoopEffectBuffer
     ) {
@@ -92,7 +109,7 @@ package struct Checkpointer: Sendable {
         }
         if positions.isEmpty { return }
         draft = Draft(offsets: positions, asked: Set(reader.positions.keys), isFinal: isFinal)
-        draft?.keepBefore(queuedInputs, reader)
+        draft?.keepBefore(queuedInputs)
         for (partition, read) in reader.positions {
             let token = effects.nextToken()
             endRequests[token] = (partition, read)
@@ -117,17 +134,13 @@ package struct Checkpointer: Sendable {
             || draft.journalEnds.allSatisfy { (reader.positions[$0.key] ?? .zero) >= $0.value }
     }
 
-    /// - Returns: the offsets to write, by journal partition.
-    package mutating func finish(
-        before unfinishedInputs: [Position], _ reader: ChainReader<some ClusterFold>
-    )
-        -> SortedMap<
-            Int32, InputOffsets
-        >
-    {
+    /// - Returns: for each partition of the journal, up to where the inputs of its clusters are considered.
+    package mutating func finish(before unfinishedInputs: (Int32) -> [Position]) -> SortedMap<
+        Int32, InputOffsets
+    > {
         guard var finished = draft else { return SortedMap() }
         draft = nil
-        finished.keepBefore(unfinishedInputs, reader)
+        finished.keepBefore(unfinishedInputs)
         if finished.isFinal { hasFinalCheckpoint = true }
         return finished.offsets
     }
@@ -137,7 +150,7 @@ package struct Checkpointer: Sendable {
     ///
     /// - Returns: whether the checkpoint has changed, and must be published.
     mutating func update(
-        _ partition: Int32, to positions: InputOffsets,
+        _ partition: Int32, to positions: InputOffsets, receipts: InputOffsets,
         inputMarks: SortedMap<TopicPartition, RecordMark>, snapshots: SnapshotSchedule.Coverage?,
         summaries: [UInt8]?, gapsCountedUntil: Timestamp?,
         _ reader: ChainReader<some ClusterFold>
@@ -156,12 +169,12 @@ package struct Checkpointer: Sendable {
             foldVersion: Checkpoint.foldVersionOfProgram,
             clusters: snapshots?.clusters ?? [], marks: marks)
         (checkpoint.summaries, checkpoint.gapsCountedUntil) = (summaries, gapsCountedUntil)
-        checkpoint.unchanged = snapshots?.unchanged
+        (checkpoint.unchanged, checkpoint.receipts) = (snapshots?.unchanged, receipts)
         var known = newest[partition]
         let hasMarks = known.map { !$0.marks.isEmpty } ?? false
         // Newer marks alone are no reason to publish.
         known?.marks = checkpoint.marks
-        if hasMarks, known == checkpoint { return false }
+        if overwritten.remove(partition) == nil, hasMarks, known == checkpoint { return false }
         newest[partition] = checkpoint
         return true
     }

@@ -39,7 +39,7 @@ extension DecisionLoop {
         var taken = 0
         while taken < pipelines[index].ledger.queue.count, hasRoomForDecision(index) {
             let item = pipelines[index].ledger.queue[taken]
-            if waitsForHeartbeatHistory(item.input, index) { break }
+            if waitsForHeartbeatHistory(item.input) { break }
             taken += 1
             consider(item, present, index)
         }
@@ -52,10 +52,8 @@ extension DecisionLoop {
     /// Whether an input must wait until the heartbeats have been read that existed when this
     /// manager took over. The age of a request is measured against the newest heartbeat. Otherwise
     /// a request that expired while no manager was running would be accepted.
-    private mutating func waitsForHeartbeatHistory(_ input: Machine.Input, _ index: Int) -> Bool {
-        guard Machine.isRequest(input) else { return false }
-        return heartbeats.isBehind
-            && owned[reader.clusters.span[index].partition] != nil
+    private mutating func waitsForHeartbeatHistory(_ input: Machine.Input) -> Bool {
+        Machine.isRequest(input) && heartbeats.isBehind
     }
 
     /// Considers one input and appends its decision. The input is remembered until an accepted
@@ -68,14 +66,9 @@ extension DecisionLoop {
         counts.considered += 1
         let decided = reader.clusters.span[index].newest.at
         let moment = clock.moment(of: item.appended, after: decided, now: now)
-        // Only the owner of a cluster keeps its evidence. Another manager may read an input that is in a
-        // wrong partition.
-        if owned.place(holding: reader.clusters.span[index].partition) != nil {
-            let heard = Heard(position: item.position, appended: moment)
-            let state = reader.clusters.span[index].newest
-            let urge = pipelines[index].machine.note(item.input, heard, in: state)
-            pipelines[index].schedule.request(urge)
-        }
+        let heard = Heard(position: item.position, appended: moment)
+        let urge = pipelines[index].machine.note(item.input, heard, in: ahead(index))
+        pipelines[index].schedule.request(urge)
         var entry = item
         let inFlight = pipelines[index].window.newestToken
         entry.precedingDecision = openRecord?.token ?? inFlight
@@ -163,10 +156,7 @@ extension DecisionLoop {
     /// not read yet.
     private mutating func lacksEvidenceOfOtherManager(_ index: Int) -> Bool {
         guard let unread = pipelines[index].schedule.unreadEvidence else { return false }
-        let next =
-            heartbeats.cursors[unread.partition]?.position
-            ?? owned[reader.journalPartition(of: unread.partition)]?.positions[unread.partition]
-        if let next, next <= unread.offset { return true }
+        if let next = position(in: unread.partition), next <= unread.offset { return true }
         pipelines[index].schedule.unreadEvidence = nil
         return false
     }
@@ -186,7 +176,7 @@ extension DecisionLoop {
         while let decision = pipelines[index].machine.nextDecision(
             in: ahead(index), turn(at: time, index))
         {
-            if decision.startsRemoval, waitsForInputBarrier(index) { return }
+            if decision.startsRemoval, waitsForInputBarrier(decision, index) { return }
             do {
                 _ = try append(decision, index)
             } catch {
@@ -202,12 +192,15 @@ extension DecisionLoop {
 
     /// Whether a removal must wait for the `InputBarrier`. A `cancel` or a hold that is in the log
     /// must take effect before Muster removes a node on its own initiative.
-    private mutating func waitsForInputBarrier(_ index: Int) -> Bool {
+    private mutating func waitsForInputBarrier(_ decision: Decision, _ index: Int) -> Bool {
         let partition = reader.clusters.span[index].partition
+        let deadline = ahead(index).deadline(endedBy: decision).flatMap {
+            $0 <= decision.at ? $0 : nil
+        }
         guard settings.driverReportsPartitionEnds,
-            owned[partition]?.inputBarrier.wasJustReached(now: now) == false
+            owned[partition]?.inputBarrier.wasJustReached(now: now, after: deadline) == false
         else { return false }
-        if owned[partition]?.inputBarrier.ask() == true {
+        if owned[partition]?.inputBarrier.ask(at: decision.at) == true {
             effects.append(.askInputEnds(partition: partition))
         }
         return true

@@ -19,7 +19,7 @@ extension DecisionLoop {
         checkpointer.stopAwaiting(partition)
         for index in pipelines.indices where reader.clusters.span[index].partition == partition {
             discardDecisionsInFlight(index)
-            pipelines[index] = ClusterPipeline(ledger: InputLedger(startingAt: startOffsets))
+            pipelines[index] = ClusterPipeline()
             snapshots.noteFailure(of: index)
         }
         reader.drop(partition)
@@ -44,38 +44,6 @@ extension DecisionLoop {
                 }
             }
         }
-        if exchange(&hasPutOffInputs, with: false), !isReadingPaused, !isStopping {
-            readInputsAgain()
-        }
         assign(followed.assigned)
-    }
-
-    /// Whether the partitions of the clusters of these inputs are followed. If not, they are loaded, and the
-    /// inputs are read again after that.
-    mutating func followsClusters(of records: [DecodedInputs<Decoder>.Record], from own: Int32)
-        -> Bool
-    {
-        guard settings.driverLoadsPartitions else { return true }
-        var followsAll = true
-        for case .success(let input?) in records {
-            let known = reader.index(of: input.cluster).map { reader.clusters.span[$0].partition }
-            guard let home = known ?? reader.partition(of: input.cluster), home != own else {
-                continue
-            }
-            followed.noteMisplacedInput(for: home)
-            if !followed.isFollowed(home) { followsAll = false }
-        }
-        if followsAll { return true }
-        hasPutOffInputs = true
-        followNeededPartitions()
-        return false
-    }
-
-    mutating func readInputsAgain() {
-        for (_, ownership) in owned {
-            for (topic, position) in ownership.positions {
-                effects.append(.read(topic, from: position))
-            }
-        }
     }
 }

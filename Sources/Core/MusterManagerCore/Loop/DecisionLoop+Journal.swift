@@ -109,7 +109,7 @@ extension DecisionLoop {
             }
             return
         }
-        if acknowledgeProbe(token, at: place.offset) { return }
+        if acknowledgeProbe(token, at: place.offset) || forwarder.takeResult(token) { return }
         clock.note(place.appended, isLive: true, from: .managers, now: now)
         guard let index = pipelinesByDecisionToken[token],
             pipelines[index].window.acknowledge(token, at: place.offset)
@@ -120,7 +120,7 @@ extension DecisionLoop {
     }
 
     mutating func handleFailedAppend(_ token: UInt64, _ error: LogError) {
-        if probes.fail(token, error, &effects) { return }
+        if probes.fail(token, error, &effects) || forwarder.takeResult(token) { return }
         if let publication = publisher.fail(token, error, now: now, &effects) {
             if case .snapshot(let index, _) = publication { snapshots.noteFailure(of: index) }
             if let index = publication.viewPipeline {
@@ -184,23 +184,47 @@ extension DecisionLoop {
         guard !owned.isEmpty, !hasEnded, checkpointer.isDue(isFinal: isFinal, now: now) else {
             return
         }
-        let queued = pipelines.flatMap { $0.ledger.queue.all.map(\.position) }
+        let queued = inputsByPartition { $0.ledger.queue.all.map(\.position) }
         checkpointer.begin(
-            owned, queuedInputs: queued, reader, isFinal: isFinal, now: now, &effects)
+            owned, queuedInputs: { queued[$0] ?? [] }, reader, isFinal: isFinal, now: now, &effects)
     }
 
     mutating func finishCheckpointIfRead() {
         guard checkpointer.canFinish(reader) else { return }
-        let unfinished =
-            pipelines.flatMap { $0.ledger.unfinishedInputs(given: $0.window) }
-            + publisher.inputsAwaitingQuarantine
-        for (partition, offsets) in checkpointer.finish(before: unfinished, reader) {
-            for index in pipelines.indices where !pipelines[index].ledger.waiting.isEmpty {
-                pipelines[index].ledger.forgetInputs(coveredByCheckpoint: offsets)
+        let unfinished = inputsByPartition { $0.ledger.unfinishedInputs(given: $0.window) }
+        let rejected = publisher.inputsAwaitingQuarantine
+        let considered = checkpointer.finish { rejected + (unfinished[$0] ?? []) }
+        for index in pipelines.indices where !pipelines[index].ledger.waiting.isEmpty {
+            guard let offsets = considered[reader.clusters.span[index].partition] else { continue }
+            pipelines[index].ledger.forgetInputs(coveredByCheckpoint: offsets)
+        }
+        var receipts = SortedMap<Int32, Checkpointer.InputOffsets>()
+        for (partition, checkpoint) in checkpointer.newest {
+            receipts[partition] = checkpoint.receipts
+        }
+        for (partition, offsets) in considered {
+            receipts[partition] = owned[partition]?.misplaced.receipts(for: offsets)
+        }
+        for (partition, offsets) in considered {
+            var own = offsets
+            for place in offsets.keys where reader.journalPartition(of: place) != partition {
+                own[place] = nil
             }
-            writeCheckpoint(of: partition, at: offsets)
+            owned.update(partition) { $0.misplaced.holdBack(&own) { receipts[$0] } }
+            writeCheckpoint(of: partition, at: own, receipts: receipts[partition] ?? SortedMap())
             notePublishedCommands(of: partition)
         }
+    }
+
+    /// Collects inputs by the partition of their cluster.
+    private func inputsByPartition(_ inputs: (ClusterPipeline<Machine>) -> [Position]) -> [Int32:
+        [Position]]
+    {
+        var found: [Int32: [Position]] = [:]
+        for index in pipelines.indices {
+            found[reader.clusters.span[index].partition, default: []] += inputs(pipelines[index])
+        }
+        return found
     }
 
     /// A state machine may keep commands that nobody answers until it knows that the log has them.
@@ -217,7 +241,8 @@ extension DecisionLoop {
     }
 
     private mutating func writeCheckpoint(
-        of partition: Int32, at offsets: Checkpointer.InputOffsets
+        of partition: Int32, at offsets: Checkpointer.InputOffsets,
+        receipts: Checkpointer.InputOffsets
     ) {
         for due in snapshots.makeDueSnapshots(of: partition, reader, isStopping: isStopping) {
             guard let record = due.record else {
@@ -232,7 +257,7 @@ extension DecisionLoop {
         let marks = owned[partition]?.takeMarks(before: offsets) ?? SortedMap()
         let coverage = snapshots.coverage(of: partition, reader)
         if checkpointer.update(
-            partition, to: offsets, inputMarks: marks, snapshots: coverage,
+            partition, to: offsets, receipts: receipts, inputMarks: marks, snapshots: coverage,
             summaries: summaries(of: partition),
             gapsCountedUntil: gapsCountedUntil(in: partition), reader)
         {

@@ -14,6 +14,10 @@ extension DecisionLoop {
         if isStopping { return }
         followed.assign(partitions)
         followNeededPartitions()
+        var resumed = SortedMap<TopicPartition, Offset>()
+        for (place, offset) in checkpointer.newest.flatMap(\.value.positions) {
+            resumed[place] = offset
+        }
         for partition in partitions.sorted()
         where owned[partition] == nil && followed.isFollowed(partition) {
             let token = effects.nextToken()
@@ -21,15 +25,11 @@ extension DecisionLoop {
             let history = NeededHeartbeats(
                 for: clusters, given: checkpointer.newest[partition], Machine.self)
             owned[partition] = OwnedPartition(
-                beginToken: token, checkpointOffsets: checkpointer.newest[partition]?.positions,
+                partition, of: shareCount, beginToken: token, checkpointOffsets: resumed,
                 decidedOffsets: reader.decidedInputOffsets(of: partition))
-            func first(of topic: Topic) -> Position {
-                let place = TopicPartition(topic, partition)
-                return Position(place, checkpointer.newest[partition]?.positions[place] ?? .zero)
-            }
             let takeover = Takeover(
                 ask: token, partition: partition, since: history.since, lookBack: history.lookBack,
-                firstEvent: first(of: .events), firstRequest: first(of: .requests))
+                resumed: resumed)
             effects.append(.begin(takeover))
             effects.log(.notice, "this manager works on partition \(partition)")
         }
@@ -37,30 +37,24 @@ extension DecisionLoop {
 
     /// Stops working on the partition and discards its evidence.
     private mutating func release(_ partition: Int32) {
-        for topic in owned[partition]?.positions.keys ?? [] {
-            effects.append(.stopReading(topic))
-        }
-        owned[partition] = nil
-        if owned.isEmpty {
-            stopReadingHeartbeats()
+        if owned.count == 1 {
+            stopReadingInputs()
             (heartbeats, probes, gaps) = (HeartbeatCursors(), LogProbes(), LogGaps())
         }
+        owned[partition] = nil
+        forwarder.endFeeds(of: partition)
+        renewSubscription()
         lost[partition] = nil
         checkpointer.release(partition)
         // The next owner publishes all views.
         publisher.updateGate(of: partition) { _ = $0.takeWaitingViews() }
-        for index in pipelines.indices {
-            let count = pipelines[index].ledger.queue.count
-            pipelines[index].ledger.releasePartitions { [reader] in
-                reader.journalPartition(of: $0) == partition
-            }
-            counts.queued -= count - pipelines[index].ledger.queue.count
-            if reader.clusters.span[index].partition == partition {
-                pipelines[index].machine.release()
-                pipelines[index].schedule.deadline = nil
-                pipelines[index].schedule.postpone()
-                noteNeedOfProof(index)
-            }
+        for index in pipelines.indices where reader.clusters.span[index].partition == partition {
+            counts.queued -= pipelines[index].ledger.queue.count
+            pipelines[index].ledger.release()
+            pipelines[index].machine.release()
+            pipelines[index].schedule.deadline = nil
+            pipelines[index].schedule.postpone()
+            noteNeedOfProof(index)
         }
     }
 
@@ -94,13 +88,13 @@ extension DecisionLoop {
             lost[partition] = gone
             return
         }
-        for start in ownership.beginReading(beginning) {
-            startOffsets[start.partition] = start.offset
-            for index in pipelines.indices {
-                pipelines[index].ledger.start(start.partition, at: start.offset)
-            }
-            if !isReadingPaused { effects.append(.read(start.partition, from: start.offset)) }
+        ownership.beginReading(beginning)
+        let earlier = ownership.positions.filter { place, start in
+            position(in: place).map { start < $0 } ?? true
         }
+        owned[partition] = ownership
+        renewSubscription()
+        for (place, _) in earlier { readAgain(place) }
         for (topic, kept) in beginning.kept where topic.topic == .heartbeats {
             let from = max(kept.lowerBound, beginning.heartbeats[topic] ?? .zero)
             if heartbeats.ensureReading(topic, from: from, kept: kept, now: now) {
@@ -108,9 +102,11 @@ extension DecisionLoop {
                 beginProving(topic, since: beginning.heardFrom)
             }
         }
-        owned[partition] = ownership
-        for index in pipelines.indices where reader.clusters.span[index].partition == partition {
-            let decided = reader.clusters.span[index].fold.at
+        for index in pipelines.indices where reader.clusters[index].partition == partition {
+            for (place, start) in ownership.startOffsets {
+                pipelines[index].ledger.start(place, at: start)
+            }
+            let decided = reader.clusters[index].fold.at
             pipelines[index].machine.beginHistory(
                 from: beginning.heardFrom, lastDecisionAt: decided)
             noteNeedOfProof(index)
@@ -199,10 +195,7 @@ extension DecisionLoop {
     mutating func stop() {
         if isStopping { return }
         isStopping = true
-        stopReadingHeartbeats()
-        for (_, ownership) in owned {
-            for topic in ownership.positions.keys { effects.append(.stopReading(topic)) }
-        }
+        stopReadingInputs()
         let waiting = counts.queued
         for index in pipelines.indices { leaveQueueToNextManager(index) }
         if waiting > 0 {
@@ -210,8 +203,10 @@ extension DecisionLoop {
         }
     }
 
-    private mutating func stopReadingHeartbeats() {
-        for place in heartbeats.cursors.keys { effects.append(.stopReading(place)) }
+    private mutating func stopReadingInputs() {
+        for place in decidedPartitions + heartbeats.cursors.keys {
+            effects.append(.stopReading(place))
+        }
     }
 
     mutating func leaveQueueToNextManager(_ index: Int) {

@@ -7,7 +7,11 @@ internal import MusterValues
 
 extension DecisionLoop {
     /// The shortest lease for which this manager writes probes; nil if it writes none.
-    package var leaseToProve: Duration? { isStopping ? nil : proofNeeds.shortestLease }
+    package var leaseToProve: Duration? {
+        if isStopping { return nil }
+        guard subscriber.subscription != nil else { return proofNeeds.shortestLease }
+        return min(proofNeeds.shortestLease ?? subscriber.lease, subscriber.lease)
+    }
 
     package var proof: LogProof {
         var proof = LogProof(readUntil: readUntil)

@@ -23,7 +23,8 @@ package import MusterValues
 /// | `ClusterAgenda` | Which cluster gets the next turn? |
 /// | `OpenRecord` | Which decisions of this turn share a record? |
 /// | `FollowedPartitions` | Which partitions of the journal have to be folded? |
-/// | `OwnedPartition` | How far has the takeover of a partition come? |
+/// | `OwnedPartition` | How far has the worker of a partition come? |
+/// | `Forwarder`, `Subscriber` | Which inputs go to other managers, and which come from them? |
 /// | `HeartbeatCursors`, `InputBarrier` | May any heartbeat or input be unread? |
 /// | `LogProbes`, `LogGaps`, `ProofNeeds` | When has the log worked, and which clusters have to know? |
 /// | `BlindnessDetector` | Could the silence of nodes be this manager's own fault? |
@@ -69,6 +70,8 @@ package struct DecisionLoop<Decoder: InputDecoder> {
     var agenda = ClusterAgenda()
     var owned = SortedMap<Int32, OwnedPartition>()
     var followed = FollowedPartitions()
+    var forwarder: Forwarder
+    var subscriber: Subscriber
     var heartbeats = HeartbeatCursors()
     var probes = LogProbes()
     var gaps = LogGaps()
@@ -81,9 +84,6 @@ package struct DecisionLoop<Decoder: InputDecoder> {
     var pipelinesByDecisionToken: [UInt64: Int] = [:]
     /// The cluster index of each reset that has asked for the end of the journal.
     var pipelinesByResetToken: [UInt64: Int] = [:]
-    /// Where this process started to read inputs. All earlier inputs were considered for every
-    /// cluster.
-    var startOffsets = SortedMap<TopicPartition, Offset>()
     /// Inputs that the log has deleted too early, by journal partition. The loop halts because of
     /// them.
     var lost = SortedMap<Int32, [LostInputs]>()
@@ -91,8 +91,6 @@ package struct DecisionLoop<Decoder: InputDecoder> {
     var earliestDeadline: Timestamp?
     /// Whether reading is paused because too many inputs wait.
     var isReadingPaused = false
-    /// Whether inputs were passed over until a partition of the journal is loaded.
-    var hasPutOffInputs = false
     var isStopping = false
     var hasEnded = false
     package internal(set) var counts = LoopCounts()
@@ -112,6 +110,8 @@ package struct DecisionLoop<Decoder: InputDecoder> {
         self.settings = settings
         self.reader = reader
         (self.reader.decoding.withEvents, self.reader.decoding.isForPeople) = (false, false)
+        forwarder = Forwarder(manager: settings.identity.id)
+        subscriber = Subscriber(secret: settings.forwardingSecret)
         checkpointer = Checkpointer(interval: settings.checkpointInterval)
         for checkpoint in checkpoints { checkpointer.adopt(checkpoint) }
         snapshots = SnapshotSchedule(interval: settings.snapshotEvery)
@@ -200,7 +200,7 @@ package struct DecisionLoop<Decoder: InputDecoder> {
     func isCaughtUp(_ index: Int) -> Bool {
         !heartbeats.isBehind
             && owned.look(reader.clusters.span[index].partition) {
-                $0.isCaughtUp && $0.inputBarrier.isReached
+                $0.isCaughtUp && $0.inputBarrier.hasOwnInputs
             }
                 ?? false
     }
@@ -260,7 +260,9 @@ package struct DecisionLoop<Decoder: InputDecoder> {
 
     mutating func addMissingPipelines() {
         while pipelines.count < reader.clusters.count {
-            pipelines.append(ClusterPipeline(ledger: InputLedger(startingAt: startOffsets)))
+            let partition = reader.clusters.span[pipelines.count].partition
+            let start = owned.look(partition) { $0.startOffsets } ?? SortedMap()
+            pipelines.append(ClusterPipeline(ledger: InputLedger(startingAt: start)))
         }
     }
 
@@ -289,8 +291,12 @@ package struct DecisionLoop<Decoder: InputDecoder> {
             }
         }
         if let lease = leaseToProve {
-            probes.sendWhatIsDue(lease: lease, by: settings.identity.id, now: now, &effects)
+            distrustSilentForwarders(lease: lease)
+            let probe = ProbeRecord(
+                manager: settings.identity.id, subscription: subscriber.subscription)
+            probes.sendWhatIsDue(lease: lease, probe, now: now, &effects)
         }
+        forwarder.sendWhatIsDue(now: now, &effects)
         applyBackpressure()
         publisher.publishWhatIsDue(isStopping: isStopping, publisherContext, &effects)
         beginCheckpointIfDue()
@@ -303,6 +309,7 @@ package struct DecisionLoop<Decoder: InputDecoder> {
         else { return }
         let caughtUp = pipelines.indices.filter { isCaughtUp($0) }
         if settings.publishesSyncState { publishSyncState(of: caughtUp, at: time) }
+        subscriber.lease = caughtUp.map(lease).reduce(DefaultTimes.lease, min)
         var census = BlindnessDetector.Census()
         for index in caughtUp {
             // The confirmed state is enough: decisions in flight hardly change the counts.

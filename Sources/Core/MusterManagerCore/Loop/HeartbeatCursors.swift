@@ -2,7 +2,8 @@ package import MusterValues
 
 /// How far has the manager read the topic `heartbeats`, and may it have missed any heartbeat?
 ///
-/// Publishers choose their own partitions, so a manager that owns any cluster reads all partitions.
+/// Publishers choose their own partitions, so a manager that owns any cluster has a cursor in each one.
+/// `Subscriber` says which of them move by forwarded records.
 ///
 /// Invariant: `isBehind` stays true until every heartbeat from before a takeover is read. The loop
 /// evaluates no deadline during that time.
@@ -74,11 +75,8 @@ package struct HeartbeatCursors: Sendable {
     }
 
     /// Continues in a partition that does not have the next record.
-    ///
-    /// - Returns: the new position.
-    mutating func skipToRetainedRecords(in partition: TopicPartition, kept: Range<Offset>) -> Offset
-    {
-        guard var cursor = cursors[partition] else { return kept.upperBound }
+    mutating func skipToRetainedRecords(in partition: TopicPartition, kept: Range<Offset>) {
+        guard var cursor = cursors[partition] else { return }
         if cursor.position > kept.upperBound {
             let end = kept.upperBound
             cursor = Cursor(position: end, end: end, reached: end, lowestRead: end, logStart: end)
@@ -87,7 +85,6 @@ package struct HeartbeatCursors: Sendable {
         cursor.logStart = max(cursor.logStart, kept.lowerBound)
         cursors[partition] = cursor
         advance(partition, to: kept.lowerBound)
-        return max(cursor.position, kept.lowerBound)
     }
 
     /// Goes back in each partition that has older records. Each call goes eight times as far.

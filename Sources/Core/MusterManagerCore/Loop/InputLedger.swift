@@ -170,19 +170,9 @@ package struct InputLedger<Input: Sendable>: Sendable {
         (waiting, considered, settled) = (InputQueue(), SortedMap(), SortedMap())
     }
 
-    /// Forgets the inputs of partitions that this manager no longer owns.
-    mutating func releasePartitions(where isReleased: (TopicPartition) -> Bool) {
-        queue.removeAll { isReleased($0.position.partition) }
-        waiting.removeAll { isReleased($0.position.partition) }
-        for partition in leftToOtherManager.keys where isReleased(partition) {
-            leftToOtherManager[partition] = nil
-        }
-        // This manager cannot consider the forgotten inputs again, so its decisions must not cover
-        // them.
-        for partition in considered.keys where isReleased(partition) {
-            considered[partition] = settled[partition]
-        }
-    }
+    /// Forgets all inputs, because another manager gets the cluster. This one cannot consider them again, so its
+    /// decisions must not cover them.
+    package mutating func release() { self = Self(startingAt: settled) }
 
     // MARK: Invariants
 

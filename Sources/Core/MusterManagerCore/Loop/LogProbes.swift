@@ -1,4 +1,4 @@
-import MusterFormat
+package import MusterFormat
 package import MusterLog
 package import MusterValues
 
@@ -23,6 +23,7 @@ package struct LogProbes: Sendable {
         var unread: [(offset: Offset, sentAt: Duration)] = []
         var provenAt: Duration?
         var read: Offset
+        var isUrgent = false
     }
 
     /// When the oldest of the partitions' last probes that came back was sent; nil until each partition has one.
@@ -43,21 +44,39 @@ package struct LogProbes: Sendable {
 
     private static func due(_ partition: Partition, _ lease: Duration) -> Duration? {
         guard partition.inFlight == nil else { return nil }
-        let interval = Duration.milliseconds(lease.milliseconds / Int64(probesPerLease))
-        return partition.sentAt.map { $0 + interval } ?? .zero
+        if partition.isUrgent, partition.provenAt == partition.sentAt { return .zero }
+        return partition.sentAt.map { $0 + interval(lease) } ?? .zero
+    }
+
+    private static func interval(_ lease: Duration) -> Duration {
+        .milliseconds(lease.milliseconds / Int64(probesPerLease))
+    }
+
+    /// The partitions whose last probe has not come back, although it is time for the next one.
+    package func overduePartitions(lease: Duration, now: Duration) -> [TopicPartition] {
+        partitions.compactMap { place, partition in
+            guard let sentAt = partition.sentAt, partition.provenAt != sentAt else { return nil }
+            return sentAt + Self.interval(lease) <= now ? place : nil
+        }
+    }
+
+    /// Has the next probe of a partition sent as soon as the last one has come back.
+    package mutating func hurry(_ place: TopicPartition) {
+        partitions.update(place) { $0.isUrgent = true }
     }
 
     /// Appends a probe to each partition whose last one left a quarter of the lease ago.
     package mutating func sendWhatIsDue(
-        lease: Duration, by manager: Identifier, now: Duration, _ effects: inout LoopEffectBuffer
+        lease: Duration, _ probe: ProbeRecord, now: Duration, _ effects: inout LoopEffectBuffer
     ) {
         for (place, partition) in partitions {
             guard let due = Self.due(partition, lease), due <= now else { continue }
             let token = effects.nextToken()
-            partitions.update(place) { ($0.sentAt, $0.inFlight) = (now, (token, $0.read)) }
-            let name = "\(place.partition)/\(now.milliseconds)"
-            let probe = ProbeRecord(manager: manager).outgoing(name: name)
-            effects.append(.append(token: token, NewRecord(probe, place.partition)))
+            partitions.update(place) {
+                ($0.sentAt, $0.inFlight, $0.isUrgent) = (now, (token, $0.read), false)
+            }
+            let record = probe.outgoing(name: "\(place.partition)/\(now.milliseconds)")
+            effects.append(.append(token: token, NewRecord(record, place.partition)))
         }
     }
 

@@ -23,7 +23,7 @@ package enum LoopInput: Sendable {
     case outOfRange(Position, kept: Range<Offset>)
     /// Where the partitions of the heartbeats end now; nil if some heartbeats cannot be read.
     case heartbeatEnds(SortedMap<TopicPartition, Offset>?)
-    /// Where facts and requests end, including those that an open transaction hides.
+    /// Where all input partitions end, including the records that an open transaction hides.
     ///
     /// - Parameter asked: the journal partition of the `askInputEnds` that is answered; nil if the
     ///   driver sends the ends unasked.
@@ -41,8 +41,7 @@ package struct TakeoverOffsets: Sendable {
     /// The token of the `LoopEffect.begin` that is answered.
     package var ask: UInt64
     package var partition: Int32
-    /// The offsets that the log retains: for the input partitions of this journal partition, and
-    /// for all partitions of the heartbeats.
+    /// The offsets that the log retains in each partition of facts, requests and heartbeats.
     package var kept: [(partition: TopicPartition, range: Range<Offset>)]
     /// Where to start reading heartbeats, by input partition.
     package var heartbeats: SortedMap<TopicPartition, Offset>
@@ -74,7 +73,7 @@ package enum LoopEffect: Sendable {
     case append(token: UInt64, NewRecord)
     /// Ask the log (not a cache) for the end of a journal partition.
     case askJournalEnd(ask: UInt64, partition: Int32)
-    /// Ask the log where the facts and requests of a journal partition end.
+    /// Ask the log where all input partitions end, for a partition of the journal.
     case askInputEnds(partition: Int32)
     /// Fold these partitions of the journal, which the loop has dropped.
     case load(Set<Int32>)

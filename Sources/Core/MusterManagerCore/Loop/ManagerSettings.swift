@@ -24,6 +24,8 @@ package struct ManagerSettings: Sendable {
     package var driverReportsPartitionEnds = false
     /// Whether the driver answers `load`. Otherwise the loop follows the whole journal.
     package var driverLoadsPartitions = false
+    /// A random number for each `Subscription`. Without it, the manager reads all input partitions itself.
+    package var forwardingSecret: UInt64?
     /// Whether views also change by what was heard. See `StateMachine.nodesWithNewViews`.
     package var publishesSyncState = false
     /// Whether removal delays of less than a minute are accepted, for tests and demonstrations.

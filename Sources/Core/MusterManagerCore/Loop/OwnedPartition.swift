@@ -3,7 +3,11 @@ internal import MusterFormat
 internal import MusterLog
 package import MusterValues
 
-/// How far has the takeover of a journal partition come, and where are its inputs read?
+/// The worker of one partition of the journal: how far has its takeover come, and where are its inputs read?
+///
+/// It alone decides about the clusters of that partition. A publisher may choose any partition, so it has a position
+/// in each input partition. Those with its own number are its *own* ones: it quarantines and forwards their records,
+/// and its checkpoint says where they continue.
 ///
 /// Ownership only avoids double work: the journal's hash chain keeps two owners safe. A takeover begins
 /// when the states of the partition are loaded: see `FollowedPartitions`.
@@ -20,8 +24,11 @@ package import MusterValues
 package struct OwnedPartition: Sendable {
     /// The token of the `LoopEffect.begin` of this takeover.
     let beginToken: UInt64
-    /// The offsets in the newest checkpoint at the assignment; nil without a checkpoint.
-    private let checkpointOffsets: SortedMap<TopicPartition, Offset>?
+    private let number: Int32
+    /// The number of partitions of the journal.
+    private let shareCount: Int32
+    /// The offsets in the newest checkpoints of all partitions at the assignment.
+    private let checkpointOffsets: SortedMap<TopicPartition, Offset>
     /// The highest input offsets that any cluster's state covered at the assignment.
     private let decidedOffsets: SortedMap<TopicPartition, Offset>
     /// Where to continue reading facts and requests; empty until the log has answered.
@@ -39,13 +46,18 @@ package struct OwnedPartition: Sendable {
     private(set) var listener: UInt64?
     /// The inputs that earlier owners have quarantined, and that this one may read again.
     private(set) var quarantined = KnownQuarantine()
+    /// Where this worker has started to read. All earlier inputs were considered.
+    private(set) var startOffsets = SortedMap<TopicPartition, Offset>()
+    var misplaced = MisplacedInputs()
     var inputBarrier = InputBarrier()
     var membersEnd = MembersEnd()
 
     package init(
-        beginToken: UInt64, checkpointOffsets: SortedMap<TopicPartition, Offset>?,
+        _ number: Int32, of shareCount: Int32, beginToken: UInt64,
+        checkpointOffsets: SortedMap<TopicPartition, Offset>,
         decidedOffsets: SortedMap<TopicPartition, Offset>
     ) {
+        (self.number, self.shareCount) = (number, shareCount)
         self.beginToken = beginToken
         self.checkpointOffsets = checkpointOffsets
         self.decidedOffsets = decidedOffsets
@@ -56,26 +68,31 @@ package struct OwnedPartition: Sendable {
 
     package var isCaughtUp: Bool { publishes && backlog.isEmpty }
 
-    /// The inputs that the log has deleted before any manager considered them.
+    /// Whether it is one of its own partitions of facts and requests.
+    func isOwn(_ input: TopicPartition) -> Bool {
+        input.topic != .heartbeats && input.partition % shareCount == number
+    }
+
+    /// The own inputs that the log has deleted before any manager considered them.
     func lostInputs(given beginning: TakeoverOffsets) -> [LostInputs] {
         beginning.kept.compactMap { input, kept in
-            if input.topic == .heartbeats { return nil }
+            guard isOwn(input) else { return nil }
             return LostInputs(
-                input, kept, passed: decidedOffsets[input], resume: checkpointOffsets?[input])
+                input, kept, passed: decidedOffsets[input], resume: checkpointOffsets[input])
         }
     }
 
-    /// - Returns: where to start in each partition of facts and requests.
-    package mutating func beginReading(_ beginning: TakeoverOffsets) -> [Position] {
+    package mutating func beginReading(_ beginning: TakeoverOffsets) {
         (journalEnd, quarantined) = (beginning.journalEnd, beginning.quarantined)
-        var starts: [Position] = []
         for (input, kept) in beginning.kept where input.topic != .heartbeats {
-            let start = checkpointOffsets?[input] ?? kept.lowerBound
+            let resumed = checkpointOffsets[input] ?? kept.lowerBound
+            // If the log lacks that offset, the owner of that partition halts.
+            let start = min(max(resumed, kept.lowerBound), kept.upperBound)
             positions[input] = start
+            if start == resumed { startOffsets[input] = start }
             if start < kept.upperBound { backlog[input] = kept.upperBound }
-            starts.append(Position(input, start))
+            if !isOwn(input) { misplaced.oweReceipt(upTo: Position(input, start)) }
         }
-        return starts
     }
 
     /// Notes that the journal is read up to `journalEnd`.
@@ -85,13 +102,15 @@ package struct OwnedPartition: Sendable {
         if journalEnd != nil { isReadingHistory = false }
     }
 
+    mutating func advance(_ partition: TopicPartition, to next: Offset) {
+        positions.update(partition) { $0 = max($0, next) }
+        if let end = backlog[partition], next >= end { backlog[partition] = nil }
+    }
+
     mutating func advance(past batch: RecordBatch) {
         let partition = batch.partition
-        positions[partition] = max(positions[partition] ?? .zero, batch.next)
-        if let end = backlog[partition], batch.next >= end {
-            backlog[partition] = nil
-        }
-        if marks[partition] == nil, batch.count > 0 {
+        advance(partition, to: batch.next)
+        if isOwn(partition), marks[partition] == nil, batch.count > 0 {
             let last = batch.record(at: batch.count - 1)
             marks[partition] = RecordMark(
                 offset: last.position.offset, hash: last.contentHash)

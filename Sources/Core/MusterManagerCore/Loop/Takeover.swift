@@ -7,9 +7,7 @@ package struct Takeover: Sendable {
     /// Heartbeats are needed from this time, or from `lookBack` before the newest one if that is earlier.
     package let since: Timestamp?
     package let lookBack: Duration
-    /// Where the events continue. If one waits there, heartbeats are also needed from its time: a node that has
-    /// come and died while no manager ran must count as one that sends heartbeats.
-    package let firstEvent: Position
-    /// Where the requests continue.
-    let firstRequest: Position
+    /// Where facts and requests continue, by the checkpoints. If an event waits there, heartbeats are also needed
+    /// from its time: a node that has come and died while no manager ran must count as one that sends heartbeats.
+    package let resumed: SortedMap<TopicPartition, Offset>
 }

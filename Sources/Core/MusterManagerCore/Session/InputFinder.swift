@@ -14,9 +14,12 @@ struct InputFinder: Sendable {
     func beginnings(_ requests: [Takeover], _ counts: [Topic: Int32]) async throws
         -> [TakeoverOffsets]
     {
+        let inputs = try await inputs(counts)
         var times = requests.compactMap(\.since)
-        for request in requests {
-            if let waiting = try await log.readOne(request.firstEvent) {
+        for (place, kept) in inputs where place.topic == .events {
+            let next = requests.map { $0.resumed[place] ?? .zero }.min() ?? .zero
+            guard kept.contains(next) else { continue }
+            if let waiting = try await log.readOne(Position(place, next)) {
                 times.append(waiting.appended)
             }
         }
@@ -41,7 +44,7 @@ struct InputFinder: Sendable {
         var found: [TakeoverOffsets] = []
         for request in requests {
             let partition = request.partition
-            let kept = try await inputs(of: partition, counts) + heartbeatRanges
+            let kept = inputs + heartbeatRanges
             let end = try await log.range(of: TopicPartition(.journal, partition)).upperBound
             var offsets = TakeoverOffsets(
                 ask: request.ask, partition: partition, kept: kept, heartbeats: starts,
@@ -61,9 +64,7 @@ struct InputFinder: Sendable {
             return KnownQuarantine()
         }
         var starts = offsets.heartbeats
-        for first in [request.firstEvent, request.firstRequest] {
-            starts[first.partition] = first.offset
-        }
+        for (place, next) in request.resumed { starts[place] = next }
         var times: [Timestamp] = []
         for (place, kept) in offsets.kept
         where place.partition % journalPartitionCount == request.partition {
@@ -76,15 +77,13 @@ struct InputFinder: Sendable {
         return try await KnownQuarantine(of: request.partition, since: oldest, in: log)
     }
 
-    /// The retained offsets of the partitions of facts and requests that belong to a journal
-    /// partition.
-    private func inputs(
-        of partition: Int32, _ counts: [Topic: Int32]
-    ) async throws -> [(partition: TopicPartition, range: Range<Offset>)] {
+    /// The retained offsets of all partitions of facts and requests.
+    private func inputs(_ counts: [Topic: Int32]) async throws
+        -> [(partition: TopicPartition, range: Range<Offset>)]
+    {
         var kept: [(partition: TopicPartition, range: Range<Offset>)] = []
         for topic in [Topic.events, .requests] {
-            let end = max(counts[topic] ?? 0, partition + 1)
-            for number in stride(from: partition, to: end, by: Int(journalPartitionCount)) {
+            for number in 0..<max(journalPartitionCount, counts[topic] ?? 0) {
                 let place = TopicPartition(topic, number)
                 kept.append((place, try await log.range(of: place)))
             }
@@ -111,24 +110,22 @@ struct InputFinder: Sendable {
         return (offset, min(from, before ?? from))
     }
 
-    /// Where facts and requests end, including those that an open transaction of another client
-    /// hides.
-    ///
-    /// - Parameter partition: only the inputs of this journal partition; nil for all inputs.
-    func inputEnds(of partition: Int32?) async throws(LogError) -> SortedMap<TopicPartition, Offset>
-    {
+    /// Where all input partitions end. That includes the facts and requests which an open transaction of another
+    /// client hides.
+    func inputEnds() async throws -> SortedMap<TopicPartition, Offset> {
         // No record is newer than this time, so every open transaction counts.
         let farFuture =
             Timestamp(milliseconds: SystemClock.wallMilliseconds()) + .seconds(24 * 60 * 60)
         var ends = SortedMap<TopicPartition, Offset>()
         for topic in [Topic.events, .requests] {
-            for number in try await log.partitions(of: topic)
-            where number % journalPartitionCount == partition ?? number % journalPartitionCount {
+            for number in try await log.partitions(of: topic) {
                 let place = TopicPartition(topic, number)
-                // In this order, because a transaction may end between the two answers.
-                let hidden = try await log.heldBack(place, since: farFuture)?.upperBound
-                ends[place] = max(hidden ?? .zero, try await log.range(of: place).upperBound)
+                ends[place] = try await log.heldBack(place, since: farFuture)?.upperBound
             }
+        }
+        // In this order, because a transaction may end between the two answers.
+        for (place, range) in try await log.ranges(of: [.events, .requests, .heartbeats]) {
+            ends[place] = max(ends[place] ?? .zero, range.upperBound)
         }
         return ends
     }

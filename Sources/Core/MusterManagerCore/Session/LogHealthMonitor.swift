@@ -51,7 +51,7 @@ final class LogHealthMonitor: Sendable {
                 updateAssignment { $0.isJournalBroken = isBroken }
             }
             // After an error, the next judgement asks again.
-            if judgement.suspends(for: .inputs), let ends = try? await finder.inputEnds(of: nil) {
+            if judgement.suspends(for: .inputs), let ends = try? await finder.inputEnds() {
                 sendToLoop(.inputEnds(ends, asked: nil))
             }
         }

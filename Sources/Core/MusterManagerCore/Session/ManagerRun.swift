@@ -106,6 +106,7 @@ package struct ManagerRun<Decoder: InputDecoder>: Sendable {
         settings.allowsShortRemovalDelay = options.allowsShortRemovalDelay
         settings.driverReportsPartitionEnds = true
         settings.driverLoadsPartitions = true
+        settings.forwardingSecret = .random(in: 0 ... .max)
         settings.publishesSyncState = true
         settings.checkpointInterval = options.checkpointInterval
         let loop = DecisionLoop<Decoder>(

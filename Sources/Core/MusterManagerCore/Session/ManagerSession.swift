@@ -407,7 +407,7 @@ final class ManagerSession: Sendable {
 
     private func askInputEnds(_ partition: Int32) async {
         let ends = await retryingUntilAnswered("reading the end of the inputs") {
-            try await finder.inputEnds(of: partition)
+            try await finder.inputEnds()
         }
         if let ends { mailbox.send(.input(.inputEnds(ends, asked: partition))) }
     }

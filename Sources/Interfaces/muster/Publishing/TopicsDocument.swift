@@ -116,7 +116,9 @@ enum TopicsDocument {
         "The manager reads back what it and others wrote; only what was read has happened.")
 
     private static let probe = operation(
-        .heartbeats, "send", "The manager writes probes, to prove that the log works.")
+        .heartbeats, "send",
+        "The manager writes probes, to prove that the log works, and forwards inputs to other managers."
+    )
 
     private static func operation(
         _ topic: Topic, _ action: String, _ summary: String

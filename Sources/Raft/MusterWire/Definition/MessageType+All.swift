@@ -3,7 +3,7 @@ package import MusterModel
 extension MessageType {
     /// All types in the order of the topics.
     package static let all: [MessageType] =
-        Fact.cases.values.map { MessageType($0) } + [heartbeat, probe]
+        Fact.cases.values.map { MessageType($0) } + [heartbeat, probe, forwarded]
         + Request.Action.cases.values.map { MessageType($0) } + [journal, decision]
         + Command.Action.cases.values.map { MessageType($0) }
         + [member, snapshot, checkpoint, manager, quarantined]

@@ -93,6 +93,7 @@ extension MessageType {
         case .checkpoint: return described(Checkpoint.self, shapes)
         case .manager: return described(ManagerRecord.self, shapes)
         case .probe: return described(ProbeRecord.self, shapes)
+        case .forwarded: return described(ForwardedRecords.self, shapes)
         case .quarantined: return described(QuarantineRecord.self, shapes)
         default: break
         }

@@ -92,6 +92,9 @@ package final class ListStage {
         _ = try write(input.record(in: (home + (toOtherPartition ? 1 : 0)) % log.width))
     }
 
+    /// Appends any record, as a publisher could.
+    package func append(_ record: NewRecord) throws { _ = try write(record) }
+
     /// Ends all managers, and continues on a new log that has only these records.
     package func replaceLog(with records: [TopicPartition: [LogRecord]]) {
         (managers, queue, inFlightCount) = ([:], EventQueue(), 0)
@@ -118,9 +121,9 @@ package final class ListStage {
     /// The numbers of the managers that run.
     package var runningManagers: [Int] { managers.keys.sorted() }
 
-    /// The partitions of the journal that a manager reads.
-    package func followedPartitions(of number: Int) -> [Int32] {
-        (0..<log.width).filter { managers[number]?.isReading(TopicPartition(.journal, $0)) == true }
+    /// The partitions of a topic that a manager reads.
+    package func partitions(of topic: Topic, readBy number: Int) -> [Int32] {
+        (0..<log.width).filter { managers[number]?.isReading(TopicPartition(topic, $0)) == true }
     }
 
     /// Starts a manager, which has no partitions yet. The log must not be away.
@@ -134,6 +137,7 @@ package final class ListStage {
         settings.allowsShortRemovalDelay = true
         settings.driverReportsPartitionEnds = true
         settings.driverLoadsPartitions = true
+        settings.forwardingSecret = startCount
         settings.publishesSyncState = true
         let process = try await ManagerProcess(settings, on: log, at: now)
         managers[number] = process

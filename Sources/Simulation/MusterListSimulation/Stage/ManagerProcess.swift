@@ -67,7 +67,20 @@ final class ManagerProcess {
     /// Whether it has decided and published all that follows from the inputs of its partitions.
     func isIdle(on log: SimulatedLog) -> Bool {
         !hasInputs(in: log) && share.allSatisfy { isReading(TopicPartition(.events, $0)) }
-            && loop.unfinishedWork.isEmpty
+            && loop.unfinishedWork.isEmpty && !awaitsForwarding(on: log)
+    }
+
+    /// Whether another manager's partition has an input for this one that has not arrived.
+    private func awaitsForwarding(on log: SimulatedLog) -> Bool {
+        log.inputPartitions.contains { place in
+            guard !isReading(place), let next = loop.position(in: place) else { return false }
+            return (log.records[place] ?? []).dropFirst(Int(next.value)).contains { record in
+                let key = String(decoding: record.key ?? [], as: UTF8.self)
+                let home = Partitioner.partition(
+                    of: ClusterID(unchecked: key), count: UInt32(log.width))
+                return !key.hasPrefix("m/") && share.contains(home)
+            }
+        }
     }
 
     /// Gives the loop what has arrived.
@@ -107,18 +120,13 @@ final class ManagerProcess {
     }
 
     private func answer(_ question: LoopEffect, from log: SimulatedLog) throws(ListBreach) {
-        func inputs(_ partition: Int32) -> [TopicPartition] {
-            [TopicPartition(.events, partition), TopicPartition(.requests, partition)]
-        }
         switch question {
         case .askJournalEnd(let ask, let partition):
             inbox.append(.journalEnd(ask: ask, log.end(of: TopicPartition(.journal, partition))))
         case .askInputEnds(let partition):
-            inbox.append(.inputEnds(log.ends(of: inputs(partition)), asked: partition))
+            inbox.append(.inputEnds(log.ends(of: log.inputPartitions), asked: partition))
         case .load(let partitions): inbox.append(.loaded(try Self.fold(partitions, of: log)))
-        case .begin(let takeover):
-            let read = inputs(takeover.partition) + log.partitions(of: .heartbeats)
-            inbox.append(.began(log.offsets(for: takeover, inputs: read)))
+        case .begin(let takeover): inbox.append(.began(log.offsets(for: takeover)))
         case .check(let position, let hash):
             if SHA256.hash(of: log.record(at: position)?.value ?? []) != hash {
                 throw ListBreach(.manager, "a check finds another record at \(position)")

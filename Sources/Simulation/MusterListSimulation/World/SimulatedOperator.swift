@@ -145,7 +145,10 @@ struct SimulatedOperator {
         if action == "add" { fields["role"] = .text("voter") }
         if acceptsLoss { fields["overrides"] = .list([.text("protected")]) }
         let id = "\(service.plan.name)-\(history.requests.count + 1)"
-        try stage.append(ListInput(request: action, in: service.plan.name, id: id, fields))
+        // The tool of one service has another partitioner.
+        try stage.append(
+            ListInput(request: action, in: service.plan.name, id: id, fields),
+            toOtherPartition: service.plan.name == "cache")
         service.history.requests.append(
             SentRequest(
                 id: id, action: action, node: node, newcomer: newcomer, acceptsLoss: acceptsLoss,

@@ -216,7 +216,9 @@ final class SimulatedService {
             disconnectedUntil <= now, !process.mutes.contains(where: { $0.contains(now) }),
             now + Self.stepMax > (process.heartbeats.last ?? .zero) + plan.heartbeatInterval
         else { return }
-        try stage.append(event("heartbeat", about: process))
+        // Clients have different partitioners.
+        try stage.append(
+            event("heartbeat", about: process), toOtherPartition: process.number % 3 == 0)
         history.processes[process.number].heartbeats.append(now)
     }
 

@@ -55,6 +55,7 @@ extension World {
         settings.snapshotEvery = options.snapshotEvery
         settings.checkpointInterval = options.checkpointInterval
         settings.allowsShortRemovalDelay = true
+        settings.forwardingSecret = UInt64(index) << 32 | epoch
         let loop = ManagerLoop(
             settings: settings, reader: projection.reader, checkpoints: projection.checkpoints,
             newest: projection.newest, now: clock(ofManager: index))
@@ -185,7 +186,7 @@ extension World {
             managers[index].inbox.append(.journalEnd(ask: ask, end))
             wakeManager(index, in: dice.time(1, 10))
         case .begin(let takeover):
-            managers[index].inbox.append(.began(beginning(takeover)))
+            managers[index].inbox.append(.began(log.offsets(for: takeover)))
             wakeManager(index, in: dice.time(1, 10))
         case .read(let partition, let offset):
             managers[index].reads[partition] = offset
@@ -207,14 +208,6 @@ extension World {
             throw violation(.nobodyGivesUp, "M\(index) stops: \(reason)")
         case .ended: throw violation(.nobodyGivesUp, "M\(index) ended by itself")
         }
-    }
-
-    private func beginning(_ takeover: Takeover) -> TakeoverOffsets {
-        let numbers = (0..<log.width).filter { $0 % Self.partitions == takeover.partition }
-        let inputs = [Topic.events, .requests, .heartbeats].flatMap { topic in
-            numbers.map { TopicPartition(topic, $0) }
-        }
-        return log.offsets(for: takeover, inputs: inputs)
     }
 
     // MARK: Landing
