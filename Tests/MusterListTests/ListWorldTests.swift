@@ -12,7 +12,7 @@ import Testing
     @Test(arguments: [
         27_010_830_570, 27_010_831_249, 27_010_831_406, 27_010_831_806,
         27_010_841_327, 27_010_841_614, 27_010_841_982, 27_010_831_129, 27_010_850_137,
-        27_010_850_495,
+        27_010_850_495, 27_010_860_003,
     ])
     func `a kept schedule breaks no promise`(seed: UInt64) async throws {
         try await ListWorld(seed: seed).run()

@@ -76,8 +76,9 @@ enum Rivals {
         let (holder, policy) = (draft.node, draft.policy)
         guard rival.isRefused else {
             // Unless it is surely the later one, it has to show that it has not ended before the holder began.
-            return rival.place.time > holder.announced
-                || heard >= holder.announced + holder.heartbeatInterval(under: policy)
+            let isLater =
+                holder.startPlace.map(rival.place.follows) ?? (rival.place.time > holder.announced)
+            return isLater || heard >= holder.announced + holder.heartbeatInterval(under: policy)
         }
         guard draft.now - heard <= policy.lease else { return false }
         // A twin must not take the name of a member with the data while that only restarts.

@@ -3,22 +3,32 @@ package import MusterValues
 /// Where and when the log has taken an event.
 package struct LogPlace: Hashable, Sendable {
     package var partition: Int32
+    package var offset: Offset
     package var time: Timestamp
 
-    package init(partition: Int32, time: Timestamp) {
+    package init(partition: Int32, offset: Offset = .zero, time: Timestamp) {
         self.partition = partition
+        self.offset = offset
         self.time = time
     }
 
     /// - Parameter decided: the time of the decision. It limits the time of an event whose clock is far ahead.
     package init(_ position: Position, appended: Timestamp, decided: Timestamp) {
-        self.init(partition: position.partition.partition, time: min(appended, decided))
+        self.init(
+            partition: position.partition.partition, offset: position.offset,
+            time: min(appended, decided))
     }
 
     /// Whether this event is older than one that was read before it. Within a partition, the order of reading
     /// is right even if the log's clock was set back.
     func isOlder(than read: LogPlace?) -> Bool {
         read.map { partition != $0.partition && time < $0.time } ?? false
+    }
+
+    /// Whether the log shows that this event has come after the other one, even within a millisecond.
+    func follows(_ other: LogPlace) -> Bool {
+        time > other.time
+            || time == other.time && partition == other.partition && offset > other.offset
     }
 }
 

@@ -84,6 +84,7 @@ extension LogPlace: WireObject {
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try field("partition", &partition, "The partition of the event.")
+        try field("offset", &offset, default: .zero, "Its offset.")
         try field("appended", &time, "When the log has taken it.")
     }
 }
