@@ -30,9 +30,9 @@ extension AnyCluster: ManagedState {
 
     package func knows(_ node: NodeID) -> Bool { either({ $0.knows(node) }, { $0.knows(node) }) }
 
-    package func deadline(endedBy decision: AnyDecision) -> Timestamp? {
+    package func inputDeadline(of decision: AnyDecision) -> Timestamp? {
         either(
-            { $0.deadline(endedBy: decision.ofList) }, { $0.deadline(endedBy: decision.described) })
+            { $0.inputDeadline(of: decision.ofList) }, { $0.inputDeadline(of: decision.described) })
     }
 
     package func viewsChanged(by decision: AnyDecision) -> [(node: NodeID, isForgotten: Bool)] {

@@ -14,7 +14,7 @@ extension AnyDecision: ManagedDecision {
     package var correlation: String { either({ $0.correlation }, { $0.correlation }) }
     package var subjectWords: String? { either({ $0.subjectWords }, { $0.subjectWords }) }
     package var newestEvidence: Position? { either({ $0.newestEvidence }, { $0.newestEvidence }) }
-    package var startsRemoval: Bool { either({ $0.startsRemoval }, { $0.startsRemoval }) }
+    package var needsAllInputs: Bool { either({ $0.needsAllInputs }, { $0.needsAllInputs }) }
     package var memberChanges: [(node: NodeID, removal: String?)] {
         either({ $0.memberChanges }, { $0.memberChanges })
     }

@@ -25,8 +25,14 @@ extension ListDecision: ManagedDecision {
 
     package var newestEvidence: Position? { evidence.readUpTo }
 
-    package var startsRemoval: Bool {
-        events.contains { if case .node(_, .removed) = $0 { true } else { false } }
+    /// The heartbeat that reinstates a node may come from a new process, whose `nodeUp` is not read yet.
+    package var needsAllInputs: Bool {
+        events.contains {
+            switch $0 {
+            case .node(_, .removed), .node(_, .standing(.reinstated)): true
+            default: false
+            }
+        }
     }
 
     package var memberChanges: [(node: NodeID, removal: String?)] {

@@ -44,8 +44,9 @@ extension MemberList: ManagedState {
 
     package func knows(_ node: NodeID) -> Bool { nodes[node] != nil }
 
-    package func deadline(endedBy decision: ListDecision) -> Timestamp? {
+    package func inputDeadline(of decision: ListDecision) -> Timestamp? {
         decision.memberChanges.compactMap { nodes[$0.node]?.removal?.due }.max()
+            ?? decision.evidence.heartbeat
     }
 
     package func viewsChanged(by decision: ListDecision) -> [(node: NodeID, isForgotten: Bool)] {

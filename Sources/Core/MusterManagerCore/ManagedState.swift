@@ -36,8 +36,8 @@ package protocol ManagedState: ClusterFold where Decision: ManagedDecision {
     /// Whether the state has a node of that name.
     func knows(_ node: NodeID) -> Bool
 
-    /// When the delay has ended that lets a decision start a removal; nil if there was none.
-    func deadline(endedBy decision: Decision) -> Timestamp?
+    /// For a decision that `needsAllInputs`: the end of the delay, or the time of the heartbeat, that it rests on.
+    func inputDeadline(of decision: Decision) -> Timestamp?
 
     /// The nodes whose views an accepted decision has changed or removed. This state is that of the decision,
     /// or a later one.
@@ -64,8 +64,8 @@ package protocol ManagedDecision: ChainedDecision {
     var subjectWords: String? { get }
     /// The newest heartbeat that its manager had read; nil if it rests on none.
     var newestEvidence: Position? { get }
-    /// Whether it begins to remove a member.
-    var startsRemoval: Bool { get }
+    /// Whether an unread input could make it wrong, as a `cancel` does with a removal. See `InputBarrier`.
+    var needsAllInputs: Bool { get }
     /// The nodes that it adds and removes. A removal has its reason.
     var memberChanges: [(node: NodeID, removal: String?)] { get }
 

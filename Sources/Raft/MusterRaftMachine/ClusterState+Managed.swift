@@ -49,7 +49,7 @@ extension ClusterState: ManagedState {
 
     package func knows(_ node: NodeID) -> Bool { nodes[node] != nil }
 
-    package func deadline(endedBy decision: Decision) -> Timestamp? {
+    package func inputDeadline(of decision: Decision) -> Timestamp? {
         decision.events.compactMap { event in
             guard case .change(.started(let change, _)) = event else { return nil }
             return nodes[change.node]?.removal?.due

@@ -18,7 +18,7 @@ extension Decision: ManagedDecision {
     }
     package var newestEvidence: Position? { evidence?.newest?.position }
 
-    package var startsRemoval: Bool {
+    package var needsAllInputs: Bool {
         events.contains {
             if case .change(.started(let change, _)) = $0 {
                 change.kind.removesMember

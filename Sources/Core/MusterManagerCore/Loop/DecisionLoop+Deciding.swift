@@ -176,7 +176,7 @@ extension DecisionLoop {
         while let decision = pipelines[index].machine.nextDecision(
             in: ahead(index), turn(at: time, index))
         {
-            if decision.startsRemoval, waitsForInputBarrier(decision, index) { return }
+            if decision.needsAllInputs, waitsForInputBarrier(decision, index) { return }
             do {
                 _ = try append(decision, index)
             } catch {
@@ -190,11 +190,11 @@ extension DecisionLoop {
         }
     }
 
-    /// Whether a removal must wait for the `InputBarrier`. A `cancel` or a hold that is in the log
+    /// Whether a decision must wait for the `InputBarrier`. For example, a `cancel` or a hold that is in the log
     /// must take effect before Muster removes a node on its own initiative.
     private mutating func waitsForInputBarrier(_ decision: Decision, _ index: Int) -> Bool {
         let partition = reader.clusters.span[index].partition
-        let deadline = ahead(index).deadline(endedBy: decision).flatMap {
+        let deadline = ahead(index).inputDeadline(of: decision).flatMap {
             $0 <= decision.at ? $0 : nil
         }
         guard settings.driverReportsPartitionEnds,

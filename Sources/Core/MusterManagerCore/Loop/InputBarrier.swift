@@ -17,7 +17,7 @@ package struct InputBarrier: Sendable {
 
     /// The ends of the own facts and requests that reading has not reached yet. Each evaluation waits for them.
     private var ownEnds = Offsets()
-    /// The same for heartbeats and for other partitions. Only removals wait for them.
+    /// The same for heartbeats and for other partitions. Only a few decisions wait for them.
     private var otherEnds = Offsets()
     private var request = EndsRequest.none
     /// The time of the log at the last request.
