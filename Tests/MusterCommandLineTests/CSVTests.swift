@@ -14,7 +14,7 @@ struct CSVTests {
     }
 
     @Test(arguments: [
-        ("a,b", "\"a,b\""), ("a;=1", "\"a;=1\""), ("say \"no\"", "\"say \"\"no\"\"\""),
+        ("a,b", "\"a,b\""), ("a;b", "\"a;b\""), ("say \"no\"", "\"say \"\"no\"\"\""),
         ("\"\u{301}", "\"\"\"\u{301}\""), (" a", "\" a\""), ("größer", "größer"),
     ])
     func `separators and quotes are quoted`(text: String, cell: String) {
@@ -32,6 +32,15 @@ struct CSVTests {
     @Test(arguments: ["n1", "12", "e1", "10.0.0.1", "a=b", "C:\\new", "2026-03-01T14:02:50.000Z"])
     func `other texts stay as they are`(text: String) {
         #expect(csv.lines([["text": .text(text)]]) == text + "\r\n")
+    }
+
+    @Test(arguments: [
+        ("a;=1", "a;'=1"), ("=1;+2;-3;@4", "'=1;'+2;'-3;'@4"), ("a; =1", "a;' =1"),
+        ("a;'b", "a;''b"),
+        ("a;\"=1\"", "a;'\"\"=1\"\""), ("a;\u{301};=1", "a;\u{301};'=1"), ("a; b;", "a; b;"),
+    ])
+    func `no formula begins after a semicolon`(text: String, cell: String) {
+        #expect(csv.lines([["text": .text(text)]]) == "\"" + cell + "\"\r\n")
     }
 
     @Test func `control characters reach neither a terminal nor a spreadsheet`() {

@@ -72,12 +72,20 @@ package struct CSVRendering: Sendable {
     }
 
     /// Puts an apostrophe before a text that a spreadsheet would run as a formula, or change into a
-    /// number or a date. A text that begins with an apostrophe gets one too, so that programs can undo this.
+    /// number or a date.
+    ///
+    /// A spreadsheet that splits only at semicolons ignores the quotes of a cell in the middle of a line.
+    /// So each part after a semicolon begins a cell there, and gets the same protection from formulas.
     private static func keptAsText(_ text: String) -> String {
-        guard let first = text.unicodeScalars.first(where: { !$0.properties.isWhitespace }) else {
-            return text
-        }
-        return "=+-@'".unicodeScalars.contains(first) || changesAsValue(text) ? "'" + text : text
+        if changesAsValue(text) { return "'" + text }
+        return text.unicodeScalars.split(separator: ";", omittingEmptySubsequences: false)
+            .map { (needsApostrophe($0) ? "'" : "") + String($0) }.joined(separator: ";")
+    }
+
+    /// A text that begins with an apostrophe gets one too, so that programs can undo this.
+    private static func needsApostrophe(_ text: Substring.UnicodeScalarView) -> Bool {
+        let first = text.first { !$0.properties.isWhitespace && $0 != "\"" }
+        return first.map("=+-@'".unicodeScalars.contains) ?? false
     }
 
     /// Whether a text looks like a number, a date or a truth value, such as `007`, `1e5`, `3-4` or `mar-1`.
