@@ -78,6 +78,13 @@ package final class KafkaLog: EventLog {
 
     package var faults: [BrokerFault] { access.faults }
 
+    /// The id of Kafka's cluster with the prefix, so that it does not matter which brokers the URL names.
+    package func places() async throws(LogError) -> [String] {
+        try await ask(onTopicQueue: true) { query throws(LogError) in
+            ["kafka:\(try query.clusterID() ?? query.options.servers)/\(query.options.prefix)"]
+        }
+    }
+
     package func submit(_ record: NewRecord, completion: @escaping AppendCompletion) {
         (record.order == .free ? producer : producerOfRuns).submit((record, completion))
     }

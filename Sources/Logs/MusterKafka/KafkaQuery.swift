@@ -53,6 +53,17 @@ final class KafkaQuery: Sendable {
         return counts
     }
 
+    /// The id of Kafka's cluster; nil if the brokers state none.
+    func clusterID() throws(LogError) -> String? {
+        let milliseconds = Int32(clamping: options.timeout.milliseconds)
+        // The id comes with the metadata. The client allocates a copy, which is freed here.
+        return try metadata { _ in
+            guard let id = rd_kafka_clusterid(client.handle, milliseconds) else { return nil }
+            defer { rd_kafka_mem_free(client.handle, id) }
+            return String(cString: id)
+        }
+    }
+
     /// Whether this user may not see the topic with this name; nil: any topic.
     func isForbidden(_ name: String? = nil) throws(LogError) -> Bool {
         try metadata { found in

@@ -27,6 +27,10 @@ package protocol EventLog: AnyObject, Sendable {
     /// the backend cannot.
     var generation: Hash? { get }
 
+    /// Where the log is, independent of the working folder and of its content. A log that is replaced has the
+    /// same places. There are several if the URL leads there in several ways, and none if the log does not last.
+    func places() async throws(LogError) -> [String]
+
     /// The number of partitions that a new log gets unless somebody chooses one.
     var usualPartitionCount: Int32 { get }
 
@@ -153,6 +157,8 @@ extension EventLog {
     package var usualPartitionCount: Int32 { 4 }
 
     package var generation: Hash? { nil }
+
+    package func places() async throws(LogError) -> [String] { [] }
 
     package var faults: [BrokerFault] { [] }
 

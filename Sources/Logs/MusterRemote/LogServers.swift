@@ -7,7 +7,7 @@ import Synchronization
 /// The servers of one log. A client stays with one of them until that fails.
 final class LogServers: Sendable {
     let url: String
-    private let servers: [String]
+    let servers: [String]
     /// The path of the client's certificate; nil if it has a token.
     let ownCertificate: String?
     private let connections: Connections

@@ -23,6 +23,9 @@ package final class RemoteLog: EventLog {
         appender = RemoteAppender(servers)
     }
 
+    /// Each server of the URL. What a server says about its log is no place, because it may have been replaced.
+    package func places() async throws(LogError) -> [String] { servers.servers }
+
     /// The error for what only works with the log behind the server.
     package static func indirect(_ url: String) -> LogError {
         .badURL(url, reason: "this needs the log behind the server: sqlite:PATH or kafka://…")

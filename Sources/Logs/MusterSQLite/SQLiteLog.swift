@@ -88,6 +88,8 @@ package final class SQLiteLog: EventLog {
         return log
     }
 
+    package func places() async throws(LogError) -> [String] { try file.places() }
+
     package func submit(_ record: NewRecord, completion: @escaping AppendCompletion) {
         if let appender { return appender.submit((record, completion)) }
         let url = url
