@@ -143,7 +143,8 @@ struct LookingTests {
         let story = Chapter(why)
         #expect(
             try story.decision("event n3 is up") == [
-                "fact n3 reports that it is up (events/P/N)", "event n3 is up (voter, start 1)",
+                "fact n3 reports that it is up (events/P/N); source /test (claimed, not proved)",
+                "event n3 is up (voter, start 1)",
             ])
         let suspected = try story.decision("event n3 is suspected")
         #expect(

@@ -271,7 +271,7 @@ class JudgementTests(LogCase):
 
 class RoleTests(LogCase):
     AUDITOR = (["log"], ["why", "n1"], ["why", "g"], ["why", "2"], ["at", "2"], ["diff", "1", "2"], ["replay"], ["verify", "--journal-only"],
-               ["clusters"], ["policy"], ["backup", "backup"])
+               ["clusters"], ["policy"], ["backup", "backup"], ["members"], ["members", "--at", "now"], ["nodes"])
     READER = (["status"], ["groups"], ["removals"], ["verify"], ["backtest", "--policy", "policy.yaml"], ["nodes"], ["node", "n1"], ["changes"], ["commands"],
               ["doctor"], ["managers"], ["wait", "--for", "group/g=healthy"], ["remove", "n4", "--dry-run"], ["backup", "--inputs", "inputs"])
     OPERATOR = (["configure", "--stabilization", "3s"], ["hold", "n4"], ["release", "n4"], ["pause"], ["resume"], ["hold", "n4", "--until-back"])

@@ -8,6 +8,8 @@ package struct MemberTransition: Sendable {
     /// Nil if the node is no member any more.
     package let after: Role?
     package let motive: Motive
+    /// What the event behind it claims as its source; nil if no event is behind it, as for silence.
+    package var source: String?
 
     /// What a member is in its cluster.
     package enum Role: String, CaseIterable, Sendable, ResultConvertible {

@@ -1,5 +1,6 @@
 package import MusterJournal
 internal import MusterModel
+internal import MusterWire
 
 /// Answers the question: whose membership has this decision changed, and why?
 ///
@@ -11,6 +12,8 @@ internal import MusterModel
 package struct MemberTransitions {
     private var clusters: [ClusterID: MembershipMemory] = [:]
     private var authors = RequestAuthors()
+    private var sources: [ClusterID: TransitionSources] = [:]
+    private let inputs = InputReader()
 
     package init() {}
 
@@ -18,10 +21,16 @@ package struct MemberTransitions {
     ///
     /// - Parameter state: the state after the decision.
     package mutating func next(_ entry: HistoryEntry, _ state: AnyCluster) -> [MemberTransition] {
+        sources[entry.cluster, default: TransitionSources()].note(entry.decision)
         guard entry.decision.events.contains(where: Self.matters) else { return [] }
         let author = authors.author(of: entry.decision)
-        return clusters[entry.cluster, default: MembershipMemory()].transitions(
+        var found = clusters[entry.cluster, default: MembershipMemory()].transitions(
             entry, state, author)
+        for (index, transition) in found.enumerated() {
+            found[index].source = sources[entry.cluster]?.source(
+                of: transition, in: entry.decision, inputs)
+        }
+        return found
     }
 
     /// Whether `MembershipMemory` or `RequestAuthors` takes note of the event. Most decisions have no such event.

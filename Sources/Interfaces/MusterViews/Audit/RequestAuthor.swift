@@ -8,6 +8,8 @@ package struct RequestAuthor: Hashable, Sendable {
     /// The reason in the author's words.
     package let reason: String
     let sender: Request.Sender?
+    /// The attribute `source` of the request.
+    let claimedSource: String
     /// The credential that a server has checked; nil if none has.
     private let credential: String?
 
@@ -16,6 +18,7 @@ package struct RequestAuthor: Hashable, Sendable {
         guard case .request(let request) = input.message.content else { return nil }
         (principal, reason) = (request.principal, request.reason)
         (sender, credential) = (request.sender, input.event.authenticated)
+        claimedSource = input.event.source
     }
 
     /// Nil if no request is the cause of the decision, or if only a later release can read it.

@@ -55,6 +55,8 @@ package struct CausalStory {
 
     /// Oldest first.
     package let lines: [CausalLine]
+    /// The sentence about the sources of the events behind the lines; nil if there are none.
+    package let sources: String?
     /// Whether everything that the lines tell has ended.
     private let isAtRest: Bool
 
@@ -78,6 +80,7 @@ package struct CausalStory {
             episode.add(happenings, of: entry)
         }
         lines = episode.lines(endingIn: state)
+        sources = StorySources(of: lines, in: entries).sentence
         isAtRest = episode.open.isEmpty && list == nil
     }
 

@@ -19,6 +19,8 @@ package struct CauseView {
     /// The node that the input concerns; nil: the cluster.
     package private(set) var node: NodeID?
     package private(set) var eventID: String?
+    /// The attribute `source` of the input. Its publisher has chosen it, and nobody has checked it.
+    package private(set) var claimedSource: String?
     /// Who sent the input, and whether its name was checked; nil if the input does not say.
     package private(set) var sender: String?
     /// Nil unless the input is a request.
@@ -39,6 +41,7 @@ package struct CauseView {
             // The manager could read the input, but this version may be older.
             let incoming = try? inputs.read(position.partition.topic, causeEvent: event)
             eventID = incoming?.event.id
+            claimedSource = incoming?.event.source
             author = incoming.flatMap(RequestAuthor.init)
             sender =
                 author?.origin ?? incoming?.event.authenticated.map { "authenticated as \($0)" }

@@ -77,6 +77,10 @@ package struct LogRow: ResultObject {
             "requester", "that name, with its sender if it was only claimed", title: "requested by",
             width: 8
         ) { $0.author?.shortName ?? $0.principal?.text },
+        .init(
+            "claimedSource", "the source that the event behind the row names; it is not proved",
+            width: 14, minor: 3
+        ) { $0.transition.map(\.source) ?? $0.cause.claimedSource },
         .init("sentence", "the description of the event", title: "description") { row in
             row.transition?.sentence ?? row.event.map {
                 Messages.sentence($0, of: row.entry.decision)

@@ -65,12 +65,16 @@ extension Invocation {
 
     /// Like `withHistory`, for an answer about the past. Afterwards it says which time the source
     /// covers, because only the reading shows whether the journal still has its start.
-    func withPast<Result>(_ body: (any EventLog, SourcePeriod) async throws -> Result) async throws
-        -> Result
-    {
+    ///
+    /// - Parameter asked: the latest time that the question names. A warning says if it is not covered.
+    func withPast<Result>(
+        until asked: Timestamp? = nil, _ body: (any EventLog) async throws -> Result
+    ) async throws -> Result {
         try await withHistory { log in
-            let period = try await SourcePeriod(of: log, self)
-            let result = try await body(log, period)
+            var period = try await SourcePeriod(of: log, self)
+            if asked != nil { try await period.endAtWaitingInputs(in: log, self) }
+            if let warning = period.warning(about: asked) { output.note("warning: \(warning)") }
+            let result = try await body(log)
             period.say(self)
             return result
         }

@@ -1,3 +1,4 @@
+import MusterAPI
 import MusterCommandLine
 import MusterFindings
 import MusterJournal
@@ -5,6 +6,7 @@ import MusterLog
 import MusterManager
 import MusterModel
 import MusterReading
+import MusterRuntime
 import MusterViews
 
 /// `--watch`: a table that is updated continuously.
@@ -37,6 +39,8 @@ enum Watching {
             }
             let id = try query.fold().id
             let first = try await table(of: query.fold())
+            // A server has no standard error for each client.
+            if SharedLog.current == nil, !call.readsCopy { try await query.sayIfBehind(id) }
             guard call.flag(option.name) else {
                 try call.show(list: first)
                 return .ok
@@ -94,6 +98,18 @@ enum Watching {
 }
 
 extension Query {
+    /// Says that the state of a cluster lacks inputs that were there before the question.
+    fileprivate func sayIfBehind(_ cluster: ClusterID) async throws {
+        do {
+            let backlog = try await Backlog.measure(self, only: log.partition(of: cluster))
+            guard let oldest = backlog.oldest, oldest <= now, let sentence = backlog.sentence
+            else { return }
+            context.note("this answer is behind: \(sentence)")
+        } catch LogError.permission {
+            context.note("this answer may be behind: this user may not read the inputs")
+        }
+    }
+
     /// The problem that no manager reports. Nil also if that cannot be read; `status` reports that error.
     func missingManager() async -> Problem? {
         let now = Timestamp(milliseconds: context.now())

@@ -69,7 +69,7 @@ enum BacktestCommand {
             throw CommandError.usage(
                 "--from \(Messages.moment(from)) is not before --to \(Messages.moment(to))")
         }
-        return try await call.withPast { log, _ in
+        return try await call.withPast { log in
             do {
                 try call.show(try await BacktestRun(call, log, patch).view())
                 return .ok

@@ -58,8 +58,8 @@ enum LogCommand {
                 "--follow and --file cannot be used together, because a copy does not change")
         }
         let filter = try LogFilter(call)
-        try await call.withPast { log, period in
-            period.warnIfBeyond(filter.until ?? filter.since, call)
+        let asked = filter.until ?? call.timestamp("since")
+        try await call.withPast(until: asked) { log in
             let stream = ResultStream(
                 call.output, LogRow.form.description.tableColumns, name: "seq")
             if call.number("limit") != nil {

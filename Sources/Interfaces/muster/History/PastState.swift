@@ -27,8 +27,7 @@ enum AtCommand {
         result: .page(PastCluster.self, rows: "nodes", name: "node", isOfPast: true)
     ) { call in
         let moment = try Moment(call.argument("MOMENT") ?? "", call)
-        return try await call.withPast { log, period in
-            period.warnIfBeyond(moment.time, call)
+        return try await call.withPast(until: moment.time) { log in
             let past = try await PastState.find([moment], call, log)[0]
             try call.show(PastCluster(past: past, askedTime: moment.time))
             return .ok
@@ -107,8 +106,7 @@ enum DiffCommand {
         result: .page(Difference.self, rows: "changes", name: "name", isOfPast: true)
     ) { call in
         let moments = try ["A", "B"].map { try Moment(call.argument($0) ?? "", call) }
-        return try await call.withPast { log, period in
-            period.warnIfBeyond(moments.compactMap(\.time).max(), call)
+        return try await call.withPast(until: moments.compactMap(\.time).max()) { log in
             let found = try await PastState.find(moments, fromFirst: true, call, log)
             try call.show(Difference(from: found[0], to: found[1]))
             return .ok

@@ -23,7 +23,7 @@ enum ReplayCommand {
         exitCodes: [.unhealthy, .notFound, .notPermitted],
         result: .page(Replay.self, rows: "clusters", name: "cluster", isOfPast: true)
     ) { call in
-        try await call.withPast { log, _ in
+        try await call.withPast { log in
             let start = ContinuousClock.now
             var loader = ProjectionLoader()
             loader.usesSnapshots = false

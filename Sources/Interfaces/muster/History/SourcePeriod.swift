@@ -3,6 +3,7 @@ import MusterCommandLine
 import MusterJournal
 import MusterLog
 import MusterModel
+import MusterReading
 import MusterRuntime
 import MusterViews
 import MusterWire
@@ -14,7 +15,9 @@ struct SourcePeriod {
 
     let kind: Kind
     /// An export does not say when it was made, so this is the time of its newest decision.
-    let end: Timestamp
+    private(set) var end: Timestamp
+    /// Why a log does not cover the time until now; nil if it does.
+    private(set) var shortfall: String?
 
     init(exportEndingAt end: Timestamp) {
         kind = .export
@@ -29,6 +32,21 @@ struct SourcePeriod {
             (kind, end) = (.export, try await Self.newestDecision(in: log))
         } else {
             (kind, end) = (.log, Timestamp(milliseconds: call.context.now()))
+        }
+    }
+
+    /// Lets the period of a log end at its oldest waiting input, because the decision about an input gets the
+    /// time of that input. Call it before the history is read, which then has at least these decisions.
+    mutating func endAtWaitingInputs(in log: any EventLog, _ call: Invocation) async throws {
+        guard kind == .log else { return }
+        do {
+            let query = try await Query(call, log, describesLists: false)
+            let backlog = try await Backlog.measure(query, only: Query.partition(call, log))
+            guard let oldest = backlog.oldest, oldest <= end else { return }
+            (end, shortfall) = (oldest, backlog.sentence)
+        } catch LogError.permission {
+            end = min(end, try await Self.newestDecision(in: log))
+            shortfall = "this user may not read whether inputs wait for a manager"
         }
     }
 
@@ -50,6 +68,9 @@ struct SourcePeriod {
     /// Prints the period on standard error.
     func say(_ call: Invocation) {
         let end = Messages.moment(end)
+        if let shortfall {
+            return call.output.note("the log covers the time only until \(end): \(shortfall)")
+        }
         call.output.note(
             kind == .log
                 ? "read just now; the log covers all decisions until \(end)"
@@ -58,14 +79,13 @@ struct SourcePeriod {
 
     /// Nil unless a question is about a time that the source cannot know.
     func warning(about asked: Timestamp?) -> String? {
-        guard let asked, asked > end else { return nil }
+        guard let asked else { return nil }
+        if let shortfall, asked >= end {
+            return "the answer about \(Messages.moment(asked)) can still change: \(shortfall)"
+        }
+        guard asked > end else { return nil }
         return
             "\(Messages.moment(asked)) is after the end of the \(kind.rawValue), so the answer lacks "
             + "all changes since \(Messages.moment(end))"
-    }
-
-    /// Prints that warning on standard error.
-    func warnIfBeyond(_ asked: Timestamp?, _ call: Invocation) {
-        if let warning = warning(about: asked) { call.output.note("warning: \(warning)") }
     }
 }

@@ -178,6 +178,7 @@ private struct WhyPage: ResultObject {
             ? "" : "not all decisions were read; "
         var lines = [summary] + head.dropFirst() + [""]
         lines += episode.text
+        if let sources = episode.sources { lines.append(sources) }
         lines.append("\(limit)`\(all)` shows all decisions in full")
         guard let findings else { return lines }
         if findings.isEmpty, !episode.lines.isEmpty {

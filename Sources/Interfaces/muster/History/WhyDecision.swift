@@ -40,6 +40,9 @@ struct WhyDecision: ResultObject {
         .init("event", "the id of the input") { $0.cause.eventID },
         .init("principal", "the requester") { $0.entry.decision.principal },
         .init("sender", "who sent the input: account, machine and credential") { $0.cause.sender },
+        .init("claimedSource", "the source that the input names; it is not proved") {
+            $0.cause.claimedSource
+        },
         .init("correlation", "an id that all consequences of one input share") {
             $0.entry.decision.correlation.unlessEmpty
         },
@@ -53,7 +56,8 @@ struct WhyDecision: ResultObject {
             guard let text else { return }
             lines.append("    " + label + String(repeating: " ", count: 9 - label.count) + text)
         }
-        add(cause.kind.rawValue, cause.sentence)
+        let source = cause.claimedSource.map { "; source \($0) (claimed, not proved)" } ?? ""
+        add(cause.kind.rawValue, cause.sentence + source)
         add("sender", cause.sender)
         for text in evidence { add("evidence", text) }
         for each in events where !repeats(each.event) {

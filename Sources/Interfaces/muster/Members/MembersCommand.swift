@@ -53,7 +53,8 @@ enum MembersCommand {
                 "--since \(Messages.moment(since)) is after --until \(Messages.moment(until))")
         }
         return try await call.withHistory { log in
-            let source = try await SourcePeriod(of: log, call)
+            var source = try await SourcePeriod(of: log, call)
+            try await source.endAtWaitingInputs(in: log, call)
             let span =
                 if let moment {
                     try await Self.span(at: moment, call, log)
@@ -108,7 +109,8 @@ enum MembersCommand {
         let readableUntil = troubles.map { query.decidedFold($0.cluster)?.at ?? .zero }.min()
         return MembersReport(
             periods: periods.all, source: source.kind, start: periods.firstDecision,
-            end: readableUntil ?? source.end, asked: span.latest,
+            end: min(readableUntil ?? source.end, source.end), shortfall: source.shortfall,
+            asked: span.latest,
             lateQuestion: source.warning(about: span.latest), gaps: gaps, troubles: troubles)
     }
 }

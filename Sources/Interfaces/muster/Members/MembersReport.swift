@@ -12,6 +12,8 @@ struct MembersReport: ResultObject {
     let start: Timestamp?
     /// The end of the time for which all its clusters could be read.
     let end: Timestamp
+    /// Why a log does not cover the time until now; nil if it does.
+    let shortfall: String?
     /// The latest time that the question names; nil if it names none.
     let asked: Timestamp?
     /// The warning that the question reaches beyond the source; nil if it does not.
@@ -34,7 +36,8 @@ struct MembersReport: ResultObject {
         let period = start.map {
             "covers the time from \(Messages.moment($0)) until \(Messages.moment(end))"
         }
-        return ["the \(source.rawValue) \(period ?? "has no decision")"]
+        let cause = shortfall.map { ": " + $0 } ?? ""
+        return ["the \(source.rawValue) \(period ?? "has no decision")\(cause)"]
             + warnings.map { "warning: " + $0 }
     }
 
@@ -108,6 +111,21 @@ struct MembersReport: ResultObject {
             .init("warning", "why the row may be wrong or incomplete", .hidden) {
                 $0.warning
             },
+            .init("address", "the node's address at the start of the period", .wide) {
+                $0.period.address.unlessEmpty
+            }.unlessAllLackIt,
+            .init("version", "the version of the list that began the period", .wide) {
+                $0.period.start.version
+            }.unlessAllLackIt,
+            .init("endVersion", "the version that ended it", .wide) { $0.period.end?.version }
+                .unlessAllLackIt,
+            .init(
+                "claimedSource",
+                "the source that the event behind the start names; it is not proved",
+                .wide
+            ) { $0.period.start.source }.unlessAllLackIt,
+            .init("endClaimedSource", "the same for the end", .wide) { $0.period.end?.source }
+                .unlessAllLackIt,
         ])
 
         private var warning: String? {

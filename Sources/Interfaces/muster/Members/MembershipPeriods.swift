@@ -1,5 +1,7 @@
 import MusterJournal
+import MusterList
 import MusterModel
+import MusterState
 import MusterViews
 
 /// A time in which a node was a member with one role.
@@ -7,6 +9,8 @@ struct MembershipPeriod {
     let cluster: ClusterID
     let node: NodeID
     let role: MemberTransition.Role
+    /// At the start; it may be empty.
+    let address: String
     let start: Boundary
     /// Nil if the period lasts at the end of the source.
     var end: Boundary?
@@ -16,6 +20,10 @@ struct MembershipPeriod {
         let at: Timestamp
         let sequence: SequenceNumber
         var motive: MemberTransition.Motive
+        /// Of a list, after the change.
+        let version: MembershipVersion?
+        /// What the event behind the change claims as its source.
+        let source: String?
     }
 }
 
@@ -45,7 +53,8 @@ struct MembershipPeriods {
         where transition.node == node ?? transition.node {
             hasSeenMember = true
             let boundary = MembershipPeriod.Boundary(
-                at: at, sequence: entry.sequence, motive: transition.motive)
+                at: at, sequence: entry.sequence, motive: transition.motive,
+                version: entry.listVersion(changing: transition.node), source: transition.source)
             if var period = open[cluster]?.removeValue(forKey: transition.node) {
                 period.end = boundary
                 // The next period has the motive for the new role.
@@ -53,8 +62,12 @@ struct MembershipPeriods {
                 if span.overlaps(period) { ended.append(period) }
             }
             guard let role = transition.after else { continue }
+            let address = state.either(
+                { $0.nodes[transition.node]?.profile.address },
+                { $0.nodes[transition.node]?.address })
             open[cluster, default: [:]][transition.node] = MembershipPeriod(
-                cluster: cluster, node: transition.node, role: role, start: boundary)
+                cluster: cluster, node: transition.node, role: role, address: address ?? "",
+                start: boundary)
         }
     }
 
@@ -65,5 +78,19 @@ struct MembershipPeriods {
         // Periods are large, so only their places are moved.
         let keys = periods.map { ($0.cluster, $0.node, $0.start.sequence) }
         return periods.indices.sorted { keys[$0] < keys[$1] }.map { periods[$0] }
+    }
+}
+
+extension HistoryEntry {
+    /// The version of a list that adds or removes a node. One decision can make several versions.
+    fileprivate func listVersion(changing node: NodeID) -> MembershipVersion? {
+        for event in decision.events.reversed() {
+            switch event {
+            case .list(.memberAdded(let command)), .list(.memberRemoved(let command, _)):
+                if command.node == node { return command.version }
+            default: continue
+            }
+        }
+        return nil
     }
 }

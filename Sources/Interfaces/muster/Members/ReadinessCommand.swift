@@ -33,8 +33,7 @@ enum ReadinessCommand {
         if let since, let until, since > until {
             throw CommandError.usage("--since is after --until")
         }
-        return try await call.withPast { log, source in
-            source.warnIfBeyond(until ?? since, call)
+        return try await call.withPast(until: until ?? since) { log in
             let id = try await Query.clusterID(call, log)
             var periods = ReadinessPeriods(since: since, until: until)
             let query = try await Query.history(call, log) { entry, state in

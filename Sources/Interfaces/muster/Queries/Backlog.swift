@@ -76,6 +76,14 @@ struct Backlog {
         return !state.decideUnheard(input, at: max(record.appended, state.at)).events.isEmpty
     }
 
+    /// Nil if no input waits.
+    var sentence: String? {
+        oldest.map {
+            counted(count, "input") + (count == 1 ? " waits" : " wait")
+                + " for a manager (the oldest since \(Messages.moment($0)))"
+        }
+    }
+
     func problems(now: Timestamp) -> [Problem] {
         guard let oldest, now - oldest > Self.limit else { return [] }
         let what = counted(count, "input") + (count == 1 ? " waits" : " wait")
