@@ -31,7 +31,10 @@ struct LostRecordsTests {
             }
             let audit = try await scene.muster("verify", "-o", "json")
             let findings = try #require(try audit.json()["findings"] as? [[String: Any]])
-            #expect(audit.status == 0 && findings.map { $0["kind"] as? String } == ["recordsLost"])
+            #expect(audit.status == 9 && findings.map { $0["kind"] as? String } == ["recordsLost"])
+            #expect(try await scene.audit().verdict == "incomplete")
+            #expect(try await scene.audit("--accept-losses").passes)
+            #expect(try await scene.audit().passes)
             #expect(try await scene.muster("verify", "--strict").status == 9)
             let report = try await scene.muster("members", "-o", "json").json()
             let end = try #require((report["gaps"] as? [[String: String]])?.first?["until"])

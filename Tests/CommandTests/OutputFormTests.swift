@@ -74,6 +74,8 @@ struct OutputFormTests {
         func printed(_ form: String) async -> Muster.Run {
             await scene.muster.runInProcess(words + ["--time-format", "iso", "-o", form], at: now)
         }
+        // An audit names the one before it.
+        if words == ["verify"] { _ = await printed("json") }
         let asJSON = await printed("json")
         let json = try asJSON.json()
         #expect(rendered.shapeProblems(json).isEmpty, "\(words): \(rendered.shapeProblems(json))")

@@ -119,7 +119,12 @@ struct PartialAuditTests {
             try scene.write(heads, to: "heads.txt")
             try export(
                 scene, Self.all.replacing("ORDER", with: "AND partition = 0 ORDER") + "offset")
-            for words in [["--file", "journal.txt"], ["--cluster", "orders"]] {
+            let part = try await verify(
+                scene, "--expect-from", "heads.txt", "--file", "journal.txt")
+            #expect(part.status == 9 && part.json["verdict"] as? String == "incomplete", "\(part)")
+            for words in [
+                ["--file", "journal.txt", "--cluster", "orders"], ["--cluster", "orders"],
+            ] {
                 let run = try await verify(scene, ["--expect-from", "heads.txt"] + words)
                 #expect(run.status == 0 && run.kinds == ["unread"], "\(run)")
                 let strict = try await scene.muster.run(

@@ -310,10 +310,12 @@ struct VerifyTests {
                 UPDATE records SET value = replace(value, 'the last word', 'another word') \
                 WHERE \(Self.journal) AND offset = 7
                 """)
+            try FileManager.default.removeItem(atPath: scene.path(".local/state"))
             let alone = try await verify(scene, "--journal-only")
             #expect(
                 alone.run.status == 0,
                 "the journal alone does not show the change: \(alone.run.out)")
+            try FileManager.default.removeItem(atPath: scene.path(".local/state"))
             let expected = try await verify(scene, "--journal-only", "--expect", head)
             #expect(expected.run.status == 9)
             #expect(
@@ -365,7 +367,7 @@ struct VerifyTests {
         }
     }
 
-    @Test func `a different decision of an earlier version is an error only with --strict`()
+    @Test func `a different decision of an earlier version has a verdict of its own`()
         async throws
     {
         try await withJournal { scene, partition in
@@ -377,9 +379,9 @@ struct VerifyTests {
                 '"version":"0.1.0"'), '"code":"nothingToCancel"', '"code":"notMember"') \
                 WHERE \(Self.journal) AND offset = 7
                 """)
+            try scene.sqlite("DELETE FROM records WHERE topic = 'snapshots'")
             let found = try await verify(scene)
-            #expect(found.run.status == 0)
-            #expect(try await verify(scene, "--strict").run.status == 9)
+            #expect(found.run.status == 10 && found.verdict == "unconfirmed")
             let said = "it was decided by version 0.1.0"
             let place = "journal/\(partition)/7"
             #expect(found.has("decidedOtherwise", at: place, saying: said), "\(found.run.out)")
@@ -477,14 +479,11 @@ struct VerifyTests {
         }
     }
 
-    @Test func `a file without heads does not pass silently`() async throws {
+    @Test func `a file without heads is refused`() async throws {
         try await withJournal { scene, _ in
             try scene.write("", to: "heads.txt")
-            let usual = try await scene.muster("verify", "--expect-from", "heads.txt")
-            #expect(
-                usual.status == 0 && usual.err.contains("heads.txt has no head"), "\(usual.err)")
-            let strict = try await scene.muster("verify", "--strict", "--expect-from", "heads.txt")
-            #expect(strict.status == 64, "\(strict.err)")
+            let run = try await scene.muster("verify", "--expect-from", "heads.txt")
+            #expect(run.status == 64 && run.err.contains("heads.txt has no head"), "\(run.err)")
         }
     }
 

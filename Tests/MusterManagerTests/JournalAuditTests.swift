@@ -28,6 +28,7 @@ import Testing
         if withInputs {
             audit.checkInputs(
                 kept: kept, passed: passed, compacted: isCompacted ? Set(kept.keys) : [])
+            audit.checkEnds(with: [])
         }
         var starts = SortedMap<TopicPartition, Offset>()
         for (place, range) in kept {
@@ -100,6 +101,8 @@ import Testing
         let (world, place) = try await story()
         var records = world.records
         records[place]?.remove(at: 7)
+        #expect(audit(records).found.worst == .gap, "a failed append leaves no hole in the offsets")
+        renumber(&records[place, default: []])
         // Nobody read back the last decisions, so no checkpoint covers their inputs.
         let open = audit(records)
         #expect(open.findings.map(\.kind) == [.openEnd], "\(open.findings)")
@@ -116,7 +119,7 @@ import Testing
         var records = world.records
         records[place]?.remove(at: 4)
         let open = audit(records, withInputs: false)
-        #expect(open.findings.map(\.kind) == [.openEnd] && faults(open).isEmpty)
+        #expect(open.findings.map(\.kind) == [.openEnd] && open.found.worst == .gap)
         #expect(open.findings.first?.sentence.contains("decision 4 is missing") ?? false)
         let last = try #require(records[place]?.last)
         records[place]?.removeLast()

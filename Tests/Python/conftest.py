@@ -35,6 +35,14 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
         pytest.skip("it needs the images of the step `image`")
 
 
+@pytest.fixture(scope="session", autouse=True)
+def own_state_folder(tmp_path_factory):
+    """`muster verify` remembers its audits there, and not in the home folder."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("XDG_STATE_HOME", str(tmp_path_factory.mktemp("state")))
+        yield
+
+
 @pytest.fixture(scope="module", autouse=True)
 def no_process_is_left():
     # The first process of a namespace takes all others with it.

@@ -98,7 +98,7 @@ import Testing
         try #require(!names.isEmpty)
         for partitions in Dictionary(grouping: names, by: { $0.prefix { $0 != "." } }).values {
             try await TemporaryFolder.with { folder in
-                var words = ["verify"]
+                var words = ["verify", "--accept-earlier-rules"]
                 for name in partitions {
                     let file = folder.appending(path: name)
                     try release.unpacked("\(name).txt").write(to: file)

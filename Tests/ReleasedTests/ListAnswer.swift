@@ -46,7 +46,9 @@ struct ListAnswer {
 
     /// Runs the program with these words.
     init(to words: [String], by program: Program) async throws {
-        let run = await program(words + ["-o", "json"])
+        // This is the step of the changelog for auditors.
+        let step = words.first == "verify" ? ["--accept-earlier-rules"] : []
+        let run = await program(words + step + ["-o", "json"])
         try self.init(words, code: Int(run.code), result: Answer.parse(run.out))
     }
 

@@ -34,7 +34,9 @@ struct Program: Sendable {
     private func context(_ words: [String], _ output: Output) -> ProcessContext {
         let now = self.now
         var context = ProcessContext(words: words)
-        context.environment = ["MUSTER_LOG": "sqlite:" + log.path()]
+        context.environment = [
+            "MUSTER_LOG": "sqlite:" + log.path(), "XDG_STATE_HOME": folder.path(),
+        ]
         context.now = { now ?? Int64(Date.now.timeIntervalSince1970 * 1000) }
         context.readFiles(in: folder)
         context.writeOutput = { text in output.text.withLock { $0.out += text } }

@@ -42,6 +42,32 @@ package struct AuditFinding: Hashable, Sendable {
         case recordsLost
     }
 
+    /// What a finding means for the history, from the least to the worst.
+    package enum Weight: Comparable, Sendable {
+        /// The history can be relied on.
+        case note
+        /// Either an earlier version had other rules, or a forger has named that version.
+        case earlierRules
+        /// Decisions are missing or may be, and nothing proves that somebody has removed them.
+        case gap
+        /// The journal was changed.
+        case fault
+    }
+
+    /// What only an auditor can tell from a forgery.
+    package enum Concession: CaseIterable, Sendable {
+        /// The journal lacks a head that an earlier audit has seen, as after a restore.
+        case newHistory
+        case losses
+        case earlierRules
+    }
+
+    /// The concession that covers a finding, and the hash by which a later audit knows the finding again.
+    package struct Acceptable: Hashable, Sendable {
+        package let concession: Concession
+        package let hash: Hash
+    }
+
     package var kind: Kind
     /// Where it is; nil if the record does not exist.
     package var position: Position?
@@ -56,14 +82,14 @@ package struct AuditFinding: Hashable, Sendable {
     /// Who wrote the record, if it can be read.
     package var manager: ManagerIdentity?
 
-    /// Whether the history can be relied on nevertheless: later versions have better rules.
-    package var isHarmless: Bool {
-        switch kind {
-        case .repeated, .unread, .openEnd, .inputsCopied, .recordsLost: true
-        case .decidedOtherwise: manager.map { Release.isAfter($0.version) } ?? false
-        default: false
-        }
-    }
+    /// What it means for the history, unless an auditor accepts it.
+    package var weight: Weight
+    /// How an auditor can accept it; nil if nobody can.
+    package var acceptable: Acceptable?
+    package var isAccepted = false
+
+    /// Whether the history can be relied on nevertheless.
+    package var isHarmless: Bool { weight == .note || isAccepted }
 
     package init(
         _ kind: Kind, _ position: Position?, _ cluster: ClusterID?, _ sequence: SequenceNumber?,
@@ -74,10 +100,27 @@ package struct AuditFinding: Hashable, Sendable {
         self.cluster = cluster
         self.sequence = sequence
         self.sentence = sentence
+        weight =
+            switch kind {
+            case .repeated, .inputsCopied: .note
+            case .openEnd, .unread, .recordsLost: .gap
+            case .header, .changed, .missing, .reordered, .misplaced, .unreadable,
+                .decidedOtherwise, .contradictory, .unexpected, .inputDiffers, .inputMissing,
+                .inputSkipped:
+                .fault
+            }
     }
 }
 
 extension AuditFinding {
+    /// The same finding if the rules of an earlier version may explain it.
+    func underEarlierRules(knownBy hash: Hash) -> Self {
+        var finding = self
+        finding.weight = .earlierRules
+        finding.acceptable = Acceptable(concession: .earlierRules, hash: hash)
+        return finding
+    }
+
     /// The finding about the first input of a partition that is younger than its decision.
     static func copy(at position: Position?, _ cluster: ClusterID?, _ sequence: SequenceNumber?)
         -> Self

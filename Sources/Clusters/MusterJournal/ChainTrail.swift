@@ -71,9 +71,7 @@ struct ChainTrail {
     func cut(
         _ state: AnyCluster, at headPosition: Position, wasAccepted: ([Position]) -> Bool
     ) -> AuditFinding? {
-        let beyond = strays.values.filter {
-            $0.isOrphan && $0.envelope.sequence > state.head.sequence
-        }
+        let beyond = orphans(beyond: state.head.sequence)
         guard let first = beyond.min(by: { $0.position < $1.position }),
             let cut = cut(beyond: first, head: state.head, at: headPosition)
         else { return nil }
@@ -82,6 +80,15 @@ struct ChainTrail {
             .openEnd, cut.position, cut.cluster, cut.sequence,
             "an append before decision \(first.envelope.sequence) failed, and no manager has "
                 + "continued; or \(cut.sentence)")
+    }
+
+    /// Where the first record lies that claims to follow the end of the chain, and has lost no race.
+    func firstBeyond(_ end: SequenceNumber) -> Position? {
+        orphans(beyond: end).map(\.position).min()
+    }
+
+    private func orphans(beyond end: SequenceNumber) -> [Stray] {
+        strays.values.filter { $0.isOrphan && $0.envelope.sequence > end }
     }
 
     /// So long after the first of them a manager may still append decisions that follow a failed

@@ -356,17 +356,15 @@ struct InputCheck {
         }
         let (decided, isCertain) =
             pending.input.map { decide($0, pending, on: state) } ?? ([], true)
-        let manager = decision?.manager ?? managers[state.id]
         if decided.isEmpty {
             counts.silent += 1
         } else if decision == nil,
             pending.position.offset >= passed[pending.position.partition] ?? .zero
         {
             counts.pending += 1
-        } else if !isCertain || isOlder(manager, pending) || isCopy(pending, after: decision) {
+        } else if !isCertain || isCopy(pending, after: decision) {
             counts.unproved += 1
         } else {
-            counts.skipped += 1
             let next = state.head.sequence.next
             var finding = AuditFinding(
                 .inputSkipped, pending.position, state.id, decision.map { _ in next },
@@ -376,7 +374,15 @@ struct InputCheck {
                         + "decided something")
             finding.decided = decided
             finding.manager = decision?.manager
-            findings.append(finding)
+            guard let older = olderManager(of: pending, coveredBy: decision) else {
+                counts.skipped += 1
+                return findings.append(finding)
+            }
+            counts.unproved += 1
+            finding.manager = older
+            finding.sentence += " (it was read by version \(older.version))"
+            let name = "\(state.head.hash) \(pending.position)"
+            findings.append(finding.underEarlierRules(knownBy: SHA256.hash(of: Array(name.utf8))))
         }
     }
 
@@ -386,9 +392,13 @@ struct InputCheck {
             && pending.appended > decision?.at ?? pending.appended
     }
 
-    /// Whether an earlier version considered the input. For it, the fact may have meant nothing.
-    private func isOlder(_ manager: ManagerIdentity?, _ pending: Pending) -> Bool {
-        if case .request = pending.input?.content { return false }
-        return manager.map { Release.isAfter($0.version) } ?? false
+    /// The manager of an earlier version that may have considered a fact: that of the decision after it, or
+    /// before it. For that version, the fact may have meant nothing.
+    private func olderManager(of pending: Pending, coveredBy decision: Decision?)
+        -> ManagerIdentity?
+    {
+        if case .request = pending.input?.content { return nil }
+        return [decision?.manager, managers[pending.cluster]].compactMap(\.self)
+            .first { Release.isAfter($0.version) }
     }
 }

@@ -1,6 +1,6 @@
 package import MusterLog
 package import MusterModel
-internal import MusterWire
+package import MusterWire
 
 /// Audits a journal: whether it is complete, in order and unchanged.
 ///
@@ -15,17 +15,18 @@ package struct JournalAudit {
     package struct Expectation: Hashable, Sendable {
         package var cluster: ClusterID
         package var head: Head
+        /// Whether an earlier audit has stored it by itself, and nobody has asked for it now.
+        package var isRemembered: Bool
 
-        package init(cluster: ClusterID, head: Head) {
+        package init(cluster: ClusterID, head: Head, isRemembered: Bool = false) {
             self.cluster = cluster
             self.head = head
+            self.isRemembered = isRemembered
         }
     }
 
     package private(set) var reader = JournalReader()
-    package private(set) var findings: [AuditFinding] = []
-    /// The number of findings. `findings` contains only the first ones.
-    package private(set) var findingCount = 0
+    package private(set) var found: AuditFindings
     /// The first void records of each kind.
     package private(set) var voids: [VoidKind: [Position]] = [:]
     package private(set) var voidCounts: [VoidKind: UInt64] = [:]
@@ -35,24 +36,37 @@ package struct JournalAudit {
     /// The journal partitions that are read; nil: all. Nothing follows from the absence of the
     /// others.
     package var partitions: Set<Int32>?
+    /// Whether the auditor has asked for only these partitions.
+    package var isPartialByChoice = false
     /// Nil if the input topics are not checked.
     private var inputs: InputCheck?
+    /// Nil for a copy, and if the checkpoints are not read.
+    private var ends: EndCheck?
+    private var heads: HeadCheck
     private let parser = AuditParser()
     private var trails: [ClusterID: ChainTrail] = [:]
-    private var expectations: [ClusterID: [SequenceNumber: Hash]] = [:]
     private var misplaced: Set<ClusterID> = []
 
-    /// How many findings are kept.
-    private static let findingsMax = 1000
     /// How many void records of each kind are kept.
     private static let voidsMax = 20
 
-    /// - Parameter expectations: records that must be in the chains.
-    package init(expectations: [Expectation] = []) {
+    /// - Parameters:
+    ///   - expectations: records that must be in the chains.
+    ///   - found: says what the auditor accepts.
+    package init(expectations: [Expectation] = [], found: AuditFindings = AuditFindings()) {
+        heads = HeadCheck(expectations)
+        self.found = found
         reader.decoding = AuditParser.decoding
-        for each in expectations {
-            self.expectations[each.cluster, default: [:]][each.head.sequence] = each.head.hash
-        }
+    }
+
+    /// The first findings of each weight, in the order of reading.
+    package var findings: [AuditFinding] { found.kept }
+
+    /// Says that the source is the log itself, and compares the journal with its checkpoints.
+    ///
+    /// - Parameter checkpoints: of the partitions that are read, from before their ends were taken.
+    package mutating func checkEnds(with checkpoints: [Checkpoint]) {
+        ends = EndCheck(checkpoints)
     }
 
     /// Also checks the input topics. `ingest` receives their records in the order of append times.
@@ -108,7 +122,11 @@ package struct JournalAudit {
     mutating func read(_ view: RecordView, _ parsed: AuditParser.Decisions?, of partition: Int32) {
         recordCount += 1
         let position = Position(TopicPartition(.journal, partition), view.offset)
-        guard let value = view.value else { return void(.noRecord, position) }
+        ends?.note(view, of: partition)
+        guard let value = view.value else {
+            ends?.note(SHA256.hash(of: []), at: view.offset, of: partition)
+            return void(.noRecord, position)
+        }
         let envelope = JournalEnvelope(of: value)
         let hasHeader = reader.headers[partition] != nil
         if !hasHeader, envelope != nil {
@@ -136,7 +154,15 @@ package struct JournalAudit {
                     observer: observer)
             }
             self.inputs = inputs
-            switch try reading.get() {
+            let outcome = try reading.get()
+            // The reader has the hash of an accepted record already.
+            let known: Hash? =
+                if case .accepted(let accepted) = outcome {
+                    reader.clusters[accepted.index].fold.head.hash
+                } else { nil }
+            let hash = known ?? SHA256.hash(of: value)
+            ends?.note(hash, at: view.offset, of: partition)
+            switch outcome {
             case .header: if hasHeader { void(.header, position) }
             case .accepted(let accepted):
                 let cluster = reader.clusters[accepted.index].fold.id
@@ -149,9 +175,7 @@ package struct JournalAudit {
                     AuditFinding(
                         .unreadable, position, cluster, sequence,
                         "decision \(sequence) \(error)"))
-            case .void:
-                let hash = SHA256.hash(of: value)
-                examineVoid(envelope, view, hash, position, head: before)
+            case .void: examineVoid(envelope, view, hash, position, head: before)
             }
         } catch {
             find(AuditFinding(.header, position, nil, nil, "\(error)"))
@@ -165,19 +189,21 @@ package struct JournalAudit {
         decidedCount += 1
         let accepted = applied.head
         trails[cluster, default: ChainTrail()].accept(accepted.hash, at: position.offset)
-        for problem in problems { find(problem) }
-        if case .recordsLost? = applied.decision.managerCause,
-            let gap = JournalGap(recordedBy: applied.decision, after: applied.decision.at)
-        {
-            find(AuditFinding(.recordsLost, position, cluster, accepted.sequence, gap.sentence))
+        for problem in problems {
+            let isOlder = problem.manager.map { Release.isAfter($0.version) } ?? false
+            let isExplicable = problem.kind == .decidedOtherwise && isOlder
+            find(isExplicable ? problem.underEarlierRules(knownBy: accepted.hash) : problem)
         }
-        guard let wanted = expectations[cluster]?.removeValue(forKey: accepted.sequence),
-            wanted != accepted.hash
-        else { return }
-        find(
-            AuditFinding(
-                .unexpected, position, cluster, accepted.sequence,
-                "decision \(accepted.sequence) has the hash \(accepted.hash), noted was \(wanted)"))
+        if let gap = JournalGap(recordedBy: applied.decision, after: applied.decision.at) {
+            ends?.excuse(position.partition.partition)
+            if case .recordsLost? = applied.decision.managerCause {
+                var loss = AuditFinding(
+                    .recordsLost, position, cluster, accepted.sequence, gap.sentence)
+                loss.acceptable = .init(concession: .losses, hash: accepted.hash)
+                find(loss)
+            }
+        }
+        for finding in heads.compare(accepted, of: cluster, at: position) { find(finding) }
     }
 
     // MARK: Void records
@@ -253,10 +279,8 @@ package struct JournalAudit {
                     + "or was changed"))
     }
 
-    private mutating func find(_ finding: AuditFinding) {
-        findingCount += 1
-        if findings.count < Self.findingsMax { findings.append(finding) }
-    }
+    /// Adds a finding, also one that only the caller can know.
+    package mutating func find(_ finding: AuditFinding) { found.add(finding) }
 
     // MARK: The end
 
@@ -279,12 +303,18 @@ package struct JournalAudit {
             let state = cluster.fold
             // A journal with another fault was changed.
             let isFaulty = (findings + (inputs?.findings ?? [])).contains {
-                $0.cluster == state.id && !$0.isHarmless
+                $0.cluster == state.id && $0.weight == .fault && !$0.isAccepted
             }
             let cut = trails[state.id]?.cut(state, at: position) { ends in
                 isFaulty || inputs?.wereDecided(upTo: ends, of: state, starts) ?? false
             }
-            if let cut { find(cut) }
+            guard var cut else { continue }
+            if cut.kind == .openEnd, let first = trails[state.id]?.firstBeyond(state.head.sequence),
+                ends?.mayFollowFailedAppend(first, headAt: offset) == true
+            {
+                cut.weight = .note
+            }
+            find(cut)
         }
         for (cluster, offset) in reader.rootless.sorted(by: { $0.key < $1.key }) {
             let place = reader.partition(of: cluster).map {
@@ -296,8 +326,11 @@ package struct JournalAudit {
                     "the first decision of cluster \(cluster) is missing or was changed, or the "
                         + "header was: the record here extends nothing"))
         }
-        finishExpectations()
+        finishHeads()
         for finding in inputs?.findings ?? [] { find(finding) }
+        // Another fault usually explains why a checkpoint does not fit.
+        guard found.worst != .fault else { return }
+        for finding in ends?.findings ?? [] { find(finding) }
     }
 
     private static func isRead(
@@ -307,30 +340,21 @@ package struct JournalAudit {
         return partitions.contains(home)
     }
 
-    private mutating func finishExpectations() {
-        for cluster in expectations.keys.sorted() {
-            let end = reader.fold(of: cluster)?.head.sequence ?? SequenceNumber(0)
-            let isRead = Self.isRead(cluster, reader, partitions)
-            let isBroken = findings.contains {
-                $0.cluster == cluster
-                    && [.changed, .missing, .reordered, .openEnd].contains($0.kind)
-            }
-            let cause = isBroken ? "it is broken there" : "its end was cut off"
-            for sequence in (expectations[cluster] ?? [:]).keys.sorted() {
-                if !isRead {
-                    find(
-                        AuditFinding(
-                            .unread, nil, cluster, sequence,
-                            "the stored head, decision \(sequence), is not checked: the partition of "
-                                + "its cluster was not read"))
-                    continue
-                }
-                find(
-                    AuditFinding(
-                        .unexpected, nil, cluster, sequence,
-                        "the stored head is decision \(sequence), but the chain ends at \(end): \(cause)"
-                    ))
+    private mutating func finishHeads() {
+        for expectation in heads.unreached {
+            let cluster = expectation.cluster
+            if Self.isRead(cluster, reader, partitions) {
+                let end = head(of: cluster)?.sequence ?? SequenceNumber(0)
+                let isBroken = trails[cluster]?.firstBeyond(end) != nil
+                find(HeadCheck.beyond(expectation, end: end, isBroken: isBroken))
+            } else if !expectation.isRemembered {
+                var finding = HeadCheck.unread(expectation)
+                if isPartialByChoice { finding.weight = .note }
+                find(finding)
             }
         }
     }
+
+    /// Whether the partition of a cluster was read.
+    package func hasRead(_ cluster: ClusterID) -> Bool { Self.isRead(cluster, reader, partitions) }
 }

@@ -78,7 +78,7 @@ extension ExitCode {
         case .usage: 400
         case .notPermitted: 403
         case .notFound: 404
-        case .conflict, .altered: 409
+        case .conflict, .altered, .unconfirmed: 409
         case .unreachable: 503
         case .failed, .interrupted, .terminated: 500
         }

@@ -18,7 +18,7 @@ package struct Query {
         /// Nil: all clusters, or the only one.
         package let cluster: ClusterID?
         /// Whether the caller has named the cluster itself, and not through a setting.
-        let isExplicit: Bool
+        package let isExplicit: Bool
 
         package init(cluster: ClusterID?, isExplicit: Bool) {
             self.cluster = cluster

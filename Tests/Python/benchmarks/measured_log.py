@@ -56,7 +56,8 @@ class MeasuredLog(contextlib.ExitStack):
         self.program, self.broker, self.prefix = program, broker, f"wide-{uuid.uuid4().hex}"
         self.folder: pathlib.Path = self.enter_context(scratch_folder("muster-wide-"))
         self.url = f"kafka://{broker}/{self.prefix}" if broker else f"sqlite:{self.folder}/muster.db"
-        self.environment = {**os.environ, "MUSTER_LOG": self.url, "MUSTER_AS": "bench", "MUSTER_ACCESS": f"{self.folder}/access"}
+        self.environment = {**os.environ, "MUSTER_LOG": self.url, "MUSTER_AS": "bench", "MUSTER_ACCESS": f"{self.folder}/access",
+                            "XDG_STATE_HOME": f"{self.folder}/state"}
         self.begin()
 
     def begin(self) -> None:

@@ -26,7 +26,8 @@ class Upgraded(Muster):
         self.file.write_bytes(gzip.decompress((ROOT / "Tests/Released/22/lists.db.gz").read_bytes()))
         with contextlib.closing(sqlite3.connect(self.file)) as base, base:
             base.execute("UPDATE topics SET retention = NULL")
-        self.heads = {each["cluster"]: each["head"] for each in self.ask("verify")["clusters"]}
+        audit = json.loads(self.run("verify", "-o", "json", check=False).stdout)
+        self.heads = {each["cluster"]: each["head"] for each in audit["clusters"]}
         self.old_commands = self.ask("topics", "commands", "--cluster", "waiting-add")["commands"]
 
     def formats(self, cluster: str) -> list[str]:
@@ -71,9 +72,13 @@ def test_the_history_spans_both_formats(upgraded):
 
 def test_stored_heads_stay_valid_and_no_decision_counts_as_altered(upgraded):
     expected = [word for head in upgraded.heads.values() for word in ("--expect", head)]
-    audit = json.loads(upgraded.run("verify", *expected, "-o", "json").stdout)
+    done = upgraded.run("verify", *expected, "-o", "json", check=False)
+    audit = json.loads(done.stdout)
+    assert (done.returncode, audit["verdict"]) == (10, "unconfirmed")
     # In these two, a newcomer with Raft groups has suspended the list.
     assert {(each["kind"], each["cluster"]) for each in audit["findings"]} == {("decidedOtherwise", "suspended"), ("decidedOtherwise", "to-raft")}
+    upgraded.run("verify", "--accept-earlier-rules")
+    assert upgraded.ask("verify", *expected)["verdict"] == "intact, see below"
 
 
 def test_a_backup_of_both_formats_is_restored(upgraded):

@@ -49,7 +49,7 @@ def journal(tmp_path_factory) -> Journal:
     """The lists of 0.46.0. In one of them, n3 has joined and left while no manager ran, and n5 has joined later."""
     made = Journal(tmp_path_factory.mktemp("journal"))
     (made.folder / "muster.db").write_bytes(gzip.decompress((ROOT / "Tests/Released/22/lists.db.gz").read_bytes()))
-    (made.folder / "heads.txt").write_text(made.run(MUSTER, "verify", "-o", "name"))
+    (made.folder / "heads.txt").write_text(made.run(MUSTER, "verify", "--accept-earlier-rules", "-o", "name"))
 
     def publish(node: str, *kinds: str) -> None:
         for kind in kinds:

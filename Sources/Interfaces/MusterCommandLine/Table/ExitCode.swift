@@ -10,6 +10,7 @@ package enum ExitCode: Int32, CaseIterable, Sendable {
     case notPermitted = 7
     case timedOut = 8
     case altered = 9
+    case unconfirmed = 10
     case usage = 64
     case interrupted = 130
     case terminated = 143
@@ -26,6 +27,8 @@ package enum ExitCode: Int32, CaseIterable, Sendable {
         case .notPermitted: "no permission to use the file, log or topic"
         case .timedOut: "the time limit was exceeded; the operation may still succeed later"
         case .altered: "the journal was changed or truncated, or its decisions are inconsistent"
+        case .unconfirmed:
+            "the journal has decisions of an earlier version that this one would make differently"
         case .usage: "the command line or the configuration is invalid"
         case .interrupted: "stopped by SIGINT"
         case .terminated: "stopped by SIGTERM"

@@ -9,58 +9,53 @@ import MusterWire
 
 struct AuditView: ResultObject {
     private let audit: JournalAudit
+    private let scope: AuditScope
     private let place: (Position) -> String
     var elapsed: Duration = .zero
 
     /// - Parameter place: returns the name of a place in the journal.
     /// - Throws: an error if neither the journal nor a stored head has the cluster that `--cluster` names.
     init(
-        _ audit: JournalAudit, _ call: Invocation, place: @escaping (Position) -> String
+        _ audit: JournalAudit, _ scope: AuditScope, _ call: Invocation,
+        place: @escaping (Position) -> String
     ) throws {
-        if let name: ClusterID = try call.name(option: CommonOptions.cluster.name),
+        if let name = try AuditScope.cluster(call),
             audit.reader.index(of: name) == nil, audit.reader.rootless[name] == nil,
             !audit.findings.contains(where: { $0.cluster == name })
         {
             throw Query.unknown(name)
         }
         self.audit = audit
+        self.scope = scope
         self.place = place
     }
 
     /// The time of the newest decision that was checked.
     var end: Timestamp { audit.reader.clusters.map(\.fold.at).max() ?? .zero }
 
-    func exitCode(_ call: Invocation) -> ExitCode {
-        let faults = audit.findings.filter { call.flag("strict") || !$0.isHarmless }
-        if audit.findingCount > audit.findings.count {
+    var verdict: AuditVerdict { AuditVerdict(audit.found) }
+
+    /// Prints on standard error what the result leaves out, and what the auditor can do.
+    func advise(_ call: Invocation) {
+        let found = audit.found
+        if found.count > found.kept.count {
+            call.output.note("only \(found.kept.count) of \(found.count) findings are shown")
+        }
+        if let unread = found.kept.first(where: { $0.kind == .unread })?.cluster {
             call.output.note(
-                "only the first \(audit.findings.count) of \(audit.findingCount) findings are shown"
-            )
+                "warning: not all stored heads were checked, such as that of \(unread.text)")
         }
-        let unread = audit.findings.filter { $0.kind == .unread }.compactMap(\.cluster)
-        if let first = unread.first {
-            call.context.note(
-                "warning: not all stored heads were checked, such as that of \(first.text)")
+        // No flag mends a journal that has other faults too.
+        guard found.kept.allSatisfy({ $0.isHarmless || $0.acceptable != nil }) else { return }
+        for concession in AuditFinding.Concession.allCases where found.needed.contains(concession) {
+            call.output.note(concession.advice)
         }
-        return faults.isEmpty ? .ok : .altered
-    }
-
-    private enum Integrity: String, CaseIterable, ResultConvertible {
-        case intact
-        case harmless = "intact, see below"
-        case altered
-    }
-
-    private var verdict: Integrity {
-        if audit.findings.contains(where: { !$0.isHarmless }) { return .altered }
-        return audit.findings.isEmpty ? .intact : .harmless
     }
 
     static let form = ResultForm<AuditView>([
-        .init(
-            "verdict", "the result in short",
-            tones: ["intact": .good, "intact, see below": .warning, "altered": .bad]
-        ) { $0.verdict },
+        .init("verdict", "the result in short", tones: AuditVerdict.tones) { $0.verdict },
+        .init("checked", "what the verdict is about") { $0.scope.checked(by: $0.audit) },
+        .init("end", "how far the end of the journal is proved") { $0.scope.end(in: $0.audit) },
         .init("records", "number of journal records") { $0.audit.recordCount },
         .init("accepted", "records that extend the chain of their cluster") {
             $0.audit.reader.acceptedCount
@@ -189,6 +184,9 @@ private struct Finding: ResultObject {
         .init("kind", "the kind of finding") { $0.finding.kind },
         .init("cluster", "the cluster's name") { $0.finding.cluster },
         .init("seq", "the number of the decision") { $0.finding.sequence },
+        .init("accepted", "true if an auditor has accepted it; otherwise absent") {
+            $0.finding.isAccepted ? true : nil
+        }.unlessAllLackIt,
         .init("sentence", "the description of the finding", title: "description") { $0.sentence },
         .init("recorded", "the recorded events, as JSON", .hidden) {
             $0.finding.recorded.map(json)

@@ -20,7 +20,10 @@ enum CopyAudit {
                 "a head for a copy needs the name of its cluster",
                 advice: "use CLUSTER=SEQ:HASH, or --cluster")
         }
-        var audit = JournalAudit(expectations: expected)
+        var audit = JournalAudit(
+            expectations: expected,
+            found: AuditFindings(accepting: AuditFinding.Concession.all(in: call)))
+        audit.isPartialByChoice = try AuditScope.cluster(call) != nil
         var partitions = CopiedPartitions()
         let total = sources.reduce(Int64(0)) { $0 + ($1.file.length ?? 0) }
         let progress = ProgressBar(
@@ -49,7 +52,8 @@ enum CopyAudit {
                 advice: ExportedLine.advice(start))
         }
         audit.finish()
-        return try AuditView(audit, call) { [partitions] position in
+        let scope = AuditScope(source: .export, expectations: expected)
+        return try AuditView(audit, scope, call) { [partitions] position in
             "\(partitions.name(of: position.partition.partition)):\(position.offset)"
         }
     }

@@ -17,6 +17,7 @@ struct ExpectedHeads {
         }
         guard let path = call.text("expect-from") else { return }
         let bytes = try call.context.read(path)
+        let given = heads.count
         for (index, line) in String(decoding: SavedText.utf8(bytes), as: UTF8.self)
             .split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated()
         where !line.allSatisfy(\.isWhitespace) {
@@ -26,14 +27,10 @@ struct ExpectedHeads {
             }
             heads.append((head.cluster ?? chosen, head.head))
         }
-        guard heads.isEmpty else { return }
-        let problem: EscapedText =
-            "\(path) has no head, so a journal whose end was cut off would pass"
-        if call.flag("strict") {
-            throw CommandError.usage(
-                problem, advice: "use the file that an earlier audit has saved")
-        }
-        call.context.note("warning: \(problem)")
+        guard heads.count == given else { return }
+        throw CommandError.usage(
+            "\(path) has no head, so a journal whose end was cut off would pass",
+            advice: "use the file that an earlier audit has saved")
     }
 
     /// Editors and mail programs add spaces around a line, and spreadsheets add quotes.

@@ -23,7 +23,11 @@ final class StoryProcesses: Sendable {
     init(folder: String, settings: [String: String], _ context: ProcessContext) throws {
         try LocalFile.makeFolder(folder)
         self.folder = try RealPath.of(folder)
-        let own = ["PROGRAM": try RealPath.of("/proc/self/exe"), "FOLDER": self.folder]
+        let own = [
+            "PROGRAM": try RealPath.of("/proc/self/exe"), "FOLDER": self.folder,
+            // The audit of a story does not belong among those of the user.
+            "XDG_STATE_HOME": self.folder + "/state",
+        ]
         let environment = context.environment.merging(settings) { $1 }.merging(own) { $1 }
         children = Children(environment: environment)
         SignalStream.begin([SIGCHLD]) { [children] _ in children.noteEnds() }

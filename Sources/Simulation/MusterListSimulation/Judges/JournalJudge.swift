@@ -25,6 +25,7 @@ package enum JournalJudge {
         for partition in inputs { kept[partition] = .zero..<log.end(of: partition) }
         var audit = JournalAudit()
         audit.checkInputs(kept: kept, passed: SortedMap())
+        audit.checkEnds(with: [])
         // The sort is stable, so an input comes before a decision of the same time.
         let records = (inputs + log.partitions(of: .journal)).flatMap { log.records[$0] ?? [] }
             .sorted { $0.appended < $1.appended }
