@@ -50,3 +50,24 @@ def test_a_restart_quarantines_nothing_twice():
         append_malformed(orders, "events")
         after = wait_for("the second event is in quarantine", lambda: len(set(found := quarantined(orders))) == 2 and found)
         assert after[:-1] == before
+
+
+def publish_many(orders: Orders, nodes: range) -> None:
+    events = [{"specversion": "1.0", "id": str(each), "source": "/test", "type": "muster.nodeUp.v1",
+               "data": {"cluster": "orders", "node": f"m{each}"}} for each in nodes]
+    (orders.folder / "lines").write_text("".join(json.dumps(each) + "\n" for each in events))
+    orders.run("publish", "lines", f"{orders.folder}/lines")
+
+
+def test_only_unprocessed_inputs_count_as_waiting():
+    with Orders("--sync", "none") as orders:
+        manager = restart_without_checkpoints(orders)
+        publish_many(orders, range(2000))
+        orders.wait("orders", "node/m1999=member")
+        append_malformed(orders, "events")
+        wait_for("the event is in quarantine", lambda: quarantined(orders))
+        manager.kill()
+        manager.wait(PATIENCE)
+        assert status(orders)["waiting"] == 0
+        publish_many(orders, range(2000, 2700))
+        assert status(orders)["waiting"] == 700

@@ -3,12 +3,13 @@ import MusterCore
 import MusterFindings
 import MusterJournal
 import MusterLog
+import MusterManager
 import MusterModel
 import MusterReading
 import MusterViews
 import MusterWire
 
-/// The facts and requests that no manager has considered yet, according to the newest checkpoints.
+/// The facts and requests that no manager has considered yet.
 /// Heartbeats do not count, because they are read again after every takeover.
 struct Backlog {
     var count: UInt64 = 0
@@ -39,25 +40,61 @@ struct Backlog {
         return backlog
     }
 
-    /// How many inputs after a checkpoint are checked individually.
-    private static let looksMax: UInt64 = 512
+    /// After so many waiting inputs of a partition, all later ones count as waiting too.
+    private static let checkedMax = 512
 
-    /// The inputs after the checkpoint that still wait. A checkpoint is a few seconds old, so some
-    /// were processed since.
+    private struct LongBacklog: Error {
+        let rest: UInt64
+    }
+
+    /// The inputs after the checkpoint that still wait. A manager may have processed any number of them, and a
+    /// manager that was killed has written no checkpoint for those.
     private static func open(
         _ query: Query, _ partition: TopicPartition, _ range: Range<Offset>
     ) async throws -> (count: UInt64, oldest: Timestamp?) {
-        let count = range.upperBound.value - range.lowerBound.value
-        if count > looksMax {
-            let first = try await query.log.readOne(Position(partition, range.lowerBound))
-            return (count, first?.appended)
-        }
         let inputs = InputReader()
+        let quarantined = try await quarantined(query, from: Position(partition, range.lowerBound))
         var waiting: [Timestamp] = []
-        try await query.log.read(partition, in: range) { record in
-            if isWaiting(record, query, inputs) { waiting.append(record.appended) }
+        do {
+            try await query.log.readInPlace(partition, in: range) { batch, index in
+                if isBeforeLastDecision(batch, index, query) { return }
+                let record = batch.record(at: index)
+                guard !quarantined.contains(record.position, value: record.value),
+                    isWaiting(record, query, inputs)
+                else { return }
+                if waiting.count == checkedMax {
+                    throw LongBacklog(rest: range.upperBound.value - record.position.offset.value)
+                }
+                waiting.append(record.appended)
+            }
+        } catch let long as LongBacklog {
+            return (UInt64(waiting.count) + long.rest, waiting.first)
         }
         return (UInt64(waiting.count), waiting.first)
+    }
+
+    /// Empty if this user may not read the quarantine, or if it is missing.
+    private static func quarantined(_ query: Query, from start: Position) async throws
+        -> KnownQuarantine
+    {
+        let since = try await query.log.readOne(start)?.appended ?? .zero
+        do {
+            return try await KnownQuarantine(
+                of: start.partition.partition % query.shares, since: since, in: query.log)
+        } catch LogError.permission, LogError.topicMissing {
+            return KnownQuarantine()
+        }
+    }
+
+    /// Whether a decision about the cluster in the key covers the record. This spares most records the parser.
+    private static func isBeforeLastDecision(_ batch: RecordBatch, _ index: Int, _ query: Query)
+        -> Bool
+    {
+        guard let key = batch[index].key,
+            let state = query.projection.reader.fold(
+                of: ClusterID(unchecked: String(decoding: key, as: UTF8.self)))
+        else { return false }
+        return batch[index].offset < state.next[batch.partition] ?? .zero
     }
 
     private static func isWaiting(
