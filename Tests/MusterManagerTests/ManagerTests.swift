@@ -33,6 +33,25 @@ import Testing
     }
 
     @Test(.timeLimit(.minutes(30)))
+    func `a manager stops although its log takes no records`() async throws {
+        let log = FaultyLog(Self.memoryLog())
+        var options = ManagerOptions()
+        options.partitions = 1
+        let manager = Manager(log: log, options: options, logger: Logger(level: .error))
+        let running = Task { try await manager.run() }
+        try await manager.waitUntilReady()
+        var fleet = SmallFleet(log: log, cluster: "orders", partitions: 1)
+        try await fleet.up()
+        try await eventually("a node is known") {
+            try await ProjectionLoader().load(log).reader.state(of: fleet.cluster)?.nodes.isEmpty
+                == false
+        }
+        log.failAppends(with: .unavailable(log: "m", reason: "its broker is gone"))
+        running.cancel()
+        await #expect(throws: Never.self) { try await running.value }
+    }
+
+    @Test(.timeLimit(.minutes(30)))
     func `partitions that are added to an input topic are read`() async throws {
         let log = GrowingLog(Self.memoryLog())
         try await log.base.createTopics([

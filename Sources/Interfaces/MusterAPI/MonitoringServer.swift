@@ -42,7 +42,7 @@ package final class MonitoringServer: Sendable {
     ///   - own: as `ListenOptions.settings` has it.
     package func run(
         _ name: String, on log: (any EventLog)? = nil, stopLimit: Duration? = .seconds(30),
-        beside others: [Service] = [],
+        obstacle: ServiceRun.Obstacle? = nil, beside others: [Service] = [],
         own: (@Sendable (ListenAddress) throws -> HTTPSettings.Security)? = nil,
         _ work: @escaping @Sendable () async throws -> Void
     ) async throws {
@@ -58,7 +58,7 @@ package final class MonitoringServer: Sendable {
             services.insert(monitoring, at: 0)
             if let log { services.append(Service("answers") { await self.watch(log) }) }
         }
-        try await call.run(services, stopLimit: stopLimit)
+        try await call.run(services, stopLimit: stopLimit, obstacle: obstacle)
     }
 
     /// Reports that the work has begun.
@@ -132,8 +132,11 @@ extension Invocation {
     /// Runs services until the command is stopped.
     ///
     /// - Throws: `ServiceFailure` for the first service that failed.
-    package func run(_ services: [Service], stopLimit: Duration? = .seconds(30)) async throws {
-        try await ServiceRun(services, stopLimit: stopLimit, logger: logger)
+    package func run(
+        _ services: [Service], stopLimit: Duration? = .seconds(30),
+        obstacle: ServiceRun.Obstacle? = nil
+    ) async throws {
+        try await ServiceRun(services, stopLimit: stopLimit, obstacle: obstacle, logger: logger)
             .run(stoppingOn: StopRequest(telling: supervisor))
     }
 }

@@ -136,3 +136,13 @@ def test_a_recreated_topic_members_is_filled_again(broker, newcomers):
         service.send("nodeUp", *newcomers)
         wait_for("the topic is whole again", lambda: service.published_members() == {*nodes, *newcomers})
         assert service.current.poll() is None
+
+
+def test_a_manager_does_not_wait_for_a_dead_broker_when_it_stops(broker):
+    with Service(broker) as service:
+        service.join("n1")
+        broker.kill(1)
+        service.current.terminate()
+        # At the time limit of a stop, the exit code is 1.
+        assert service.current.wait(PATIENCE) == 0
+        assert "stops without a checkpoint" in (service.folder / "manager.txt").read_text()

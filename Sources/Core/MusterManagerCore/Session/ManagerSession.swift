@@ -38,11 +38,13 @@ final class ManagerSession: Sendable {
         /// The state must be rebuilt from the log.
         case restart(String)
         indirect case failed(LogError)
+        /// The session is stopping, and ends without its last records.
+        case abandon
 
         var hasRecords: Bool {
             switch self {
             case .input(.records), .input(.inputs): true
-            case .input, .restart, .failed: false
+            case .input, .restart, .failed, .abandon: false
             }
         }
     }
@@ -158,6 +160,7 @@ final class ManagerSession: Sendable {
         // This task is cancelled at the end of the session, when the mailbox is not read.
         try? await Task.sleep(for: HandOver.usualLength)
         mailbox.send(.input(.stop))
+        if await StopObstacle.wait(in: log) != nil { mailbox.send(.abandon) }
     }
 
     private func followReplacements() async {
@@ -302,6 +305,7 @@ final class ManagerSession: Sendable {
                     case .restart(let reason):
                         try perform([.restart(reason: reason)], load, &tasks, &outcome)
                     case .failed(let error): throw ManagerError.log(error)
+                    case .abandon: outcome = .ended
                     }
                 }
                 try perform(loop.handle(inputs, now: Self.now), load, &tasks, &outcome)

@@ -16,8 +16,8 @@ enum ManagerCommand {
             its work. The command creates the log if it does not exist. If no option, variable or \
             file names a log, it asks on a terminal before it creates one in the current folder. \
             SIGTERM and SIGINT stop \
-            the manager after it has read back its last records and written a checkpoint. A second \
-            signal ends it immediately.
+            the manager after it has read back its last records and written a checkpoint. If the \
+            log takes no records, it stops after a few seconds without them. A second signal ends it immediately.
             """,
         examples: [
             .init("manager --log sqlite:muster.db", "use a log file in the current folder"),
@@ -80,7 +80,8 @@ enum ManagerCommand {
             }
             server += try KubernetesServices.services(call, shared, warnings: warnings)
             try await monitoring.run(
-                "manager", on: log, beside: server, own: LogServer.securityOfMonitoring(call)
+                "manager", on: log, obstacle: { await StopObstacle.wait(in: log) }, beside: server,
+                own: LogServer.securityOfMonitoring(call)
             ) { try await manager.run() }
             return .ok
         }

@@ -15,7 +15,11 @@ package struct ServiceRun: Sendable {
     private let services: [Service]
     private let signals: [StopSignal]
     private let stopLimit: Duration?
+    private let obstacle: Obstacle?
     private let logger: Logger
+
+    /// Returns a sentence as soon as it is useless to wait for the services; nil if that will not happen.
+    package typealias Obstacle = @Sendable () async -> String?
 
     /// - Parameters:
     ///   - services: in the order of dependency.
@@ -23,13 +27,15 @@ package struct ServiceRun: Sendable {
     ///     itself. Only one run at a time in a process may watch signals.
     ///   - stopLimit: the time limit for stopping; after that, the process ends with exit code 1.
     ///     nil: no limit.
+    ///   - obstacle: runs after a signal. If it finds one, the process ends with exit code 0.
     package init(
         _ services: [Service], signals: [StopSignal] = [.interrupt, .terminate],
-        stopLimit: Duration? = .seconds(30), logger: Logger = Logger()
+        stopLimit: Duration? = .seconds(30), obstacle: Obstacle? = nil, logger: Logger = Logger()
     ) {
         self.services = services
         self.signals = signals
         self.stopLimit = stopLimit
+        self.obstacle = obstacle
         self.logger = logger
     }
 
@@ -53,7 +59,11 @@ package struct ServiceRun: Sendable {
         defer { watch?.end() }
         let progress = RunProgress(services.map(\.name))
         limitStopping(of: progress, on: request)
-        await run(from: 0, request, progress)
+        await withDiscardingTaskGroup { group in
+            group.addTask { await endProcessAtObstacle(after: request) }
+            await run(from: 0, request, progress)
+            group.cancelAll()
+        }
         if let failure = progress.failure.withLock({ $0 }) { throw failure }
         return request.cause ?? .asked
     }
@@ -95,6 +105,15 @@ package struct ServiceRun: Sendable {
         progress.running.withLock { running in
             if let index = running.firstIndex(of: service.name) { running.remove(at: index) }
         }
+    }
+
+    /// Calls of a library may wait for their own time limits, which no cancellation shortens.
+    private func endProcessAtObstacle(after request: StopRequest) async {
+        guard let obstacle else { return }
+        await request.wait()
+        guard case .signal = request.cause, let sentence = await obstacle() else { return }
+        logger.warning(sentence)
+        _exit(0)
     }
 
     private func limitStopping(of progress: RunProgress, on request: StopRequest) {
