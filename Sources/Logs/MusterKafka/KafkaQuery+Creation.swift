@@ -67,10 +67,17 @@ extension KafkaQuery {
     }
 
     func create(absent: [TopicSettings]) throws(LogError) {
-        let usual = try absent.contains { $0.replication == nil } ? usualReplication() : nil
-        try omittingRefusedSettings(of: absent, inSync: usual?.inSync, "created") {
+        var choices = try absent.contains { $0.replication == nil } ? usualReplications() : []
+        try omittingRefusedSettings(of: absent, inSync: choices.first?.inSync, "created") {
             left, omitted throws(LogError) in
-            try request(left, usual, without: omitted)
+            while true {
+                let refusals = try request(left, choices.first, without: omitted)
+                let lacksBrokers = refusals.values.contains {
+                    $0.code == RD_KAFKA_RESP_ERR_INVALID_REPLICATION_FACTOR
+                }
+                guard lacksBrokers, choices.count > 1 else { return refusals }
+                choices.removeFirst()
+            }
         }
     }
 
@@ -111,11 +118,13 @@ extension KafkaQuery {
         let inSync: Int32?
     }
 
-    /// Three replicas with two in sync, or one on each of fewer brokers. Higher defaults of the brokers
-    /// win, if the user may see them.
+    /// What to ask for, the best first: three replicas with two in sync, and then one on each of fewer brokers.
+    /// Higher defaults of the brokers win, if the user may see them.
     ///
-    /// A request without a number would get the default of the controller, not that of the brokers.
-    func usualReplication() throws(LogError) -> Replication {
+    /// The metadata lacks the brokers that are down, but the controller gives them replicas too. So only its refusal
+    /// shows that a cluster is smaller. A request without a number would get the default of the controller, not
+    /// that of the brokers.
+    func usualReplications() throws(LogError) -> [Replication] {
         let brokers = try metadata { found in
             UnsafeBufferPointer(start: found.brokers, count: Int(found.broker_cnt)).map(\.id)
         }
@@ -124,11 +133,12 @@ extension KafkaQuery {
             _, values in
             defaults = values.compactMapValues { Int32($0) }
         }
-        let replicas = max(
-            Int32(min(3, brokers.count)), defaults["default.replication.factor"] ?? 1)
-        return Replication(
-            replicas: replicas,
-            inSync: replicas < 3 ? nil : max(2, defaults["min.insync.replicas"] ?? 1))
+        let least = max(Int32(min(3, brokers.count)), defaults["default.replication.factor"] ?? 1)
+        return (least...max(3, least)).reversed().map { replicas in
+            Replication(
+                replicas: replicas,
+                inSync: replicas < 3 ? nil : max(2, defaults["min.insync.replicas"] ?? 1))
+        }
     }
 
     /// Requests the topics.

@@ -245,7 +245,13 @@ extension KafkaQuery {
             advise(
                 "1 replica", "\(min(3, place.brokers)) replicas",
                 "if a broker loses its disk, records are lost")
-        } else if place.replication > 1, inSync == 1, matters {
+        } else if place.replication == 2, inSync == 1, matters {
+            // With two of two in sync, the failure of one broker would stop all writes.
+            advise(
+                "2 replicas with min.insync.replicas=1",
+                "3 replicas, and only then min.insync.replicas=2",
+                "acknowledged records may be on one disk only")
+        } else if place.replication > 2, inSync == 1, matters {
             advise(
                 "min.insync.replicas=1", "min.insync.replicas=2",
                 "acknowledged records may be on one disk only")

@@ -120,7 +120,7 @@ extension KafkaQuery {
         let own = keepsOwn ? try configurations(of: changed.map(\.topic), isOwnOnly: true) : []
         let places = try look().places
         let areReplicated = changed.allSatisfy { places[$0.topic]?.replication ?? 0 >= 3 }
-        let inSync = areReplicated ? try usualReplication().inSync : nil
+        let inSync = areReplicated ? try usualReplications().first?.inSync : nil
         let cleanup = ["cleanup.policy", "retention.ms"]
         try omittingRefusedSettings(of: changed, inSync: inSync, "changed") {
             left, omitted throws(LogError) in

@@ -3,7 +3,7 @@ import json
 import re
 
 import pytest
-from fixtures.patience import wait_for
+from fixtures.patience import PATIENCE, wait_for
 
 from kafka_log.secure_brokers import SecureBrokers
 from kafka_log.tenant import Tenant
@@ -62,6 +62,21 @@ def test_three_stock_brokers_give_three_replicas_and_too_few_in_sync_are_named()
         brokers.start(3)
         tenant.until_ready("manager")
         tenant.join("n1")
+
+
+def test_topics_get_three_replicas_while_one_of_three_brokers_is_down():
+    with SecureBrokers(3) as brokers, Tenant(brokers) as tenant:
+        tenant.use({"bootstrap.servers": brokers.servers})
+        brokers.stop(3)
+        wait_for("two brokers are listed", lambda: len(brokers.admin.list_topics(timeout=PATIENCE).brokers) == 2)
+        tenant.run("topics", "create", "--partitions", "1")
+        assert len(brokers.partitions(f"{tenant.prefix}.journal")[0].replicas) == 3
+        assert "journal min.insync.replicas 2" in answer(tenant, "topics", "describe")
+
+        tenant.environment["MUSTER_LOG"] += "-two"
+        tenant.run("topics", "create", "--partitions", "1", "--replication", "2")
+        brokers.set_topic(f"{tenant.prefix}-two.journal", "min.insync.replicas", 1)
+        wait_for("the advice begins with a third replica", lambda: "3 replicas, and only then" in answer(tenant, "topics", "check"))
 
 
 def test_a_permission_that_is_taken_away(broker, tenant):
