@@ -187,6 +187,12 @@ package final class KafkaLog: EventLog {
         return stream
     }
 
+    package func checkRight(toGroup group: String) async throws(LogError) -> String? {
+        try await ask { query throws(LogError) in
+            try KafkaMembership.checkRight(to: group, query.settings)
+        }
+    }
+
     /// Reports an error to all readers. Without this, a member that gets no partitions or may not
     /// write would wait forever.
     private func fail(_ error: LogError) {

@@ -31,7 +31,7 @@ final class KafkaMembership: Sendable {
         refused: @escaping @Sendable (LogError) -> Void
     ) {
         stream.onTermination = { [leaving] _ in leaving.open() }
-        let name = "\(access.query.options.prefix).\(group)"
+        let name = Self.name(of: group, access.query.options)
         BlockingThread.start { [self] in
             defer { ended.open() }
             do throws(LogError) {
@@ -54,6 +54,35 @@ final class KafkaMembership: Sendable {
                 stream.finish()
                 refused(error)
             }
+        }
+    }
+
+    private static func name(of group: String, _ options: KafkaOptions) -> String {
+        "\(options.prefix).\(group)"
+    }
+
+    /// See `EventLog.checkRight`. Joining would take partitions from the managers. So this commits an offset of a
+    /// partition that does not exist: that needs the same permission, and changes nothing.
+    static func checkRight(to group: String, _ settings: KafkaSettings) throws(LogError) -> String {
+        let name = name(of: group, settings.options)
+        let client = try KafkaClient(RD_KAFKA_CONSUMER, settings, properties(settings, group: name))
+        let offsets = rd_kafka_topic_partition_list_new(1)
+        defer { rd_kafka_topic_partition_list_destroy(offsets) }
+        rd_kafka_topic_partition_list_add(offsets, client.name(of: .journal), .max).pointee.offset =
+            0
+        // A user who may not even see the group gets no answer to the commit, but an error in this queue.
+        let queue = rd_kafka_queue_get_consumer(client.handle)
+        defer { withExtendedLifetime(client) { rd_kafka_queue_destroy(queue) } }
+        rd_kafka_commit_queue(client.handle, offsets, queue, nil, nil)
+        guard let event = rd_kafka_queue_poll(queue, Int32(settings.options.timeout.milliseconds))
+        else { throw client.error(RD_KAFKA_RESP_ERR__TIMED_OUT) }
+        defer { rd_kafka_event_destroy(event) }
+        switch rd_kafka_event_error(event) {
+        case RD_KAFKA_RESP_ERR_NO_ERROR, RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART,
+            RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED:
+            // The brokers check the group first.
+            return name
+        case let code: throw refusal(code, of: name, settings) ?? client.error(code)
         }
     }
 

@@ -119,6 +119,12 @@ package protocol EventLog: AnyObject, Sendable {
     /// partitions after the lease of the backend. Members must have different names.
     func assignments(group: String, member: String) -> AsyncStream<Set<Int32>>
 
+    /// Tests whether this user may be a member of a group of managers, without joining it.
+    ///
+    /// - Returns: the name of the group in the backend; nil if groups need no right of their own there.
+    /// - Throws: `permission` if the user may not.
+    func checkRight(toGroup group: String) async throws(LogError) -> String?
+
     /// Gets an element each time the backend has replaced its producer. The records of appends in
     /// flight may then be in the log, arrive later, or be lost. SQLite and memory have no producer,
     /// so their stream may end at once.
@@ -152,6 +158,9 @@ extension EventLog {
 
     /// The default for backends that have no topics to take over.
     package func deleteRecords(before end: Position) async throws(LogError) {}
+
+    /// The default for backends without consumer groups.
+    package func checkRight(toGroup group: String) async throws(LogError) -> String? { nil }
 
     /// The default for backends on one machine.
     package var usualPartitionCount: Int32 { 4 }

@@ -85,6 +85,19 @@ def test_a_permission_that_is_taken_away(broker, tenant):
     check_is_named(tenant, "permission", "an ACL of Kafka is missing", is_ready=False)
 
 
+def test_doctor_checks_the_right_to_the_consumer_group(broker, tenant):
+    def verdicts(*options: str) -> list[str]:
+        checks = tenant.ask("doctor", *options)["checks"]
+        return [each["verdict"] for each in checks if "consumer group" in each["sentence"]]
+
+    assert verdicts() == ["ok"]
+    for group, denied in ("visible", "READ"), ("hidden", "ALL"):
+        broker.allow(tenant.user, f"{tenant.prefix}.{group}", denied, kind="GROUP", permission="DENY")
+        wait_for("the right is missing", lambda group=group: "grant Read" in answer(tenant, "doctor", "--manager-group", group))
+        assert verdicts("--manager-group", group) == ["warning"]
+    assert "takes over" not in tenant.output("manager")
+
+
 def test_a_record_that_is_too_large(broker, tenant):
     broker.set_topic(f"{tenant.prefix}.members", "max.message.bytes", 100)
     tenant.join("n1")

@@ -26,7 +26,8 @@ enum DoctorCommand {
         ],
         options: [
             CommandOption(
-                flag: "write", summary: "also write two empty records, to check write access")
+                flag: "write", summary: "also write two empty records, to check write access"),
+            ManagerCommand.group,
         ],
         exitCodes: [.unhealthy, .unreachable, .notPermitted],
         result: .page(Checkup.self, rows: "checks", name: "check")
@@ -286,8 +287,24 @@ struct Checkup: ResultObject {
         if !readable.isEmpty {
             note("rights", .ok, "may read \(readable.joined(separator: ", "))")
         }
+        await lookAtGroup(log)
         if !call.flag("write"), !(log is RemoteLog) {
             note("rights", .skipped, "write access is only checked with --write")
+        }
+    }
+
+    /// Only managers need this right, so its lack is a warning.
+    private mutating func lookAtGroup(_ log: any EventLog) async {
+        let group = call.text(ManagerCommand.group.name) ?? ManagerOptions().group
+        do {
+            guard let name = try await log.checkRight(toGroup: group) else { return }
+            note("rights", .ok, "may join the consumer group \(name)")
+        } catch .permission(_, let reason) {
+            note(
+                "rights", .warning,
+                "\(reason), so it cannot run a manager; grant Read on that group")
+        } catch {
+            note("rights", .warning, "the consumer group of the managers does not answer: \(error)")
         }
     }
 

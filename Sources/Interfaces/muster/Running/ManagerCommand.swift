@@ -9,6 +9,11 @@ import Synchronization
 
 /// The command `manager`: runs a manager until it is stopped.
 enum ManagerCommand {
+    static let group = CommandOption(
+        "manager-group", value: "NAME", .text,
+        "the name of the manager group; the managers of a group share the partitions",
+        default: "muster", isSetting: true)
+
     static let command = Command(
         "manager", "run a manager, which decides about membership changes",
         discussion: """
@@ -26,11 +31,7 @@ enum ManagerCommand {
         ],
         options: [
             CommonOptions.partitions, CommonOptions.replication,
-            CommandOption(
-                "manager-group", value: "NAME", .text,
-                "the name of the manager group; the managers of a group share the partitions",
-                default: "muster",
-                isSetting: true),
+            group,
             CommandOption(
                 "checkpoint-interval", value: "TIME", .duration,
                 "the interval between checkpoints, and the shortest interval between snapshots",
@@ -93,7 +94,7 @@ enum ManagerCommand {
         var options = ManagerOptions()
         options.partitions = call.number("partitions").map { Int32(clamping: $0) }
         options.replication = try call.replication()
-        options.group = call.text("manager-group") ?? options.group
+        options.group = call.text(group.name) ?? options.group
         options.checkpointInterval =
             call.duration("checkpoint-interval") ?? options.checkpointInterval
         options.allowsShortRemovalDelay = call.flag("allow-short-removal-delay")
