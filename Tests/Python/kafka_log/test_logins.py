@@ -38,6 +38,7 @@ def logins(broker) -> dict[str, dict]:
         "OAuth": oauth | {"sasl.oauthbearer.client.id": "muster", "sasl.oauthbearer.client.secret": PASSWORD},
         "Java PKCS12": broker.tls("MUTUAL") | java | {"ssl.keystore.location": keystore, "ssl.keystore.password": PASSWORD},
         "Java PEM": broker.tls("MUTUAL") | java | {"ssl.keystore.location": key, "ssl.keystore.type": "PEM"},
+        "Java suites": broker.login("muster") | {"ssl.cipher.suites": "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384"},
         "Java SCRAM": broker.tls("LOGIN") | java | {
             "sasl.mechanism": "SCRAM-SHA-512",
             "sasl.jaas.config": f'{SECURITY}.scram.ScramLoginModule required \\\n  username="muster" \\\n  password="{PASSWORD}";'},

@@ -78,7 +78,8 @@ package struct KafkaOptions: Sendable {
     ///
     /// - Throws: `badProperty` if Muster depends on the property.
     package mutating func set(_ name: String, _ value: String) throws(LogError) {
-        if let reason = Self.reserved[name] {
+        // librdkafka also takes the properties of topics with this prefix.
+        if let reason = Self.reserved[String(name.trimmingPrefix("topic."))] {
             throw .badProperty(name, reason: "it cannot be set, because \(reason)")
         }
         properties.append((name, value))

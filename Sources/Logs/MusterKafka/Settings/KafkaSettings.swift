@@ -42,6 +42,10 @@ final class KafkaSettings: Sendable {
                 Self.isFile(value)
             {
                 properties.append((name, try files.keep(files.read(value, of: name), for: name)))
+            } else if usesTLS, name == CipherSuites.property {
+                let suites = try CipherSuites(value)
+                if let warning = suites.warning, !isRenewal { options.logger.warning(warning) }
+                if let list = suites.value { properties.append((name, list)) }
             } else if name == "session.timeout.ms", let milliseconds = Int32(value),
                 milliseconds > 0
             {
