@@ -100,7 +100,10 @@ extension FileLayer {
             if flags & SQLITE_OPEN_MAIN_DB != 0 { .main } else if flags & SQLITE_OPEN_WAL != 0 {
                 .wal
             } else if flags & SQLITE_OPEN_MAIN_JOURNAL != 0 { .journal } else { nil }
-        let isNew = name.map { access($0, F_OK) != 0 } ?? false
+        // The log has just created its main file, without a synchronization.
+        var status = stat()
+        let isNew =
+            name.map { stat($0, &status) != 0 || kind == .main && status.st_size == 0 } ?? false
         FileLayer.head(file).initialize(
             to: Head(
                 file: sqlite3_file(pMethods: nil), layer: .passUnretained(self),

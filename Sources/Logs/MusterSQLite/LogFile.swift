@@ -1,5 +1,6 @@
 import Glibc
 import MusterLog
+import Synchronization
 
 /// The file of a log. Opens connections that keep the promises of the backend, or throws the reason
 /// why this is impossible.
@@ -31,6 +32,7 @@ struct LogFile: Sendable {
                 reason: "it is half restored; wait until the restore has ended, run it again "
                     + "with the same backup, or move away \(path)\(SQLiteDraft.suffix)")
         }
+        createIfMissing()
         let level = durability.rawValue
         let database: Database
         do throws(LogError) {
@@ -56,6 +58,22 @@ struct LogFile: Sendable {
         }
         try checkFormat(of: database)
         return database
+    }
+
+    /// Only the owner and the group may read a new log. The files beside it get the rights of the main file.
+    static let modeOfNewFile: mode_t = 0o640
+
+    /// Closing a descriptor releases all locks of this process on the file. So no other thread may begin to write
+    /// while one creates it.
+    private static let creation = Mutex(())
+
+    /// SQLite would let everybody read the file. If this fails, SQLite fails too, and names the cause.
+    private func createIfMissing() {
+        Self.creation.withLock { _ in
+            if access(path, F_OK) == 0 { return }
+            let descriptor = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, Self.modeOfNewFile)
+            if descriptor >= 0 { close(descriptor) }
+        }
     }
 
     /// Opens a connection that only reads. Changes nothing, and creates no log.

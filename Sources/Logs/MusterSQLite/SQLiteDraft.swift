@@ -83,7 +83,7 @@ package final class SQLiteDraft: Sendable {
     private static func create(at path: String, of source: Hash) -> Bool {
         guard inode(path + "-journal") == nil else { return false }
         let new = "\(path).\(String(UInt64.random(in: 0 ... .max), radix: 16)).new"
-        let descriptor = open(new, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0o644)
+        let descriptor = open(new, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, LogFile.modeOfNewFile)
         guard descriptor >= 0 else { return false }
         close(descriptor)
         defer { unlink(new) }
