@@ -46,7 +46,8 @@ services:
 
   console:
     <<: *on-kafka
-    command: [serve, --listen, "0.0.0.0:6878"]
+    # Only this machine and the other containers can reach the port.
+    command: [serve, --listen, "0.0.0.0:6878", --allow-anonymous]
     depends_on: *after-topics
     ports:
       - "127.0.0.1:6878:6878"

@@ -26,7 +26,8 @@ package struct ListenAddress: Hashable, Sendable, CustomStringConvertible {
 
     /// Whether only programs on this machine can reach the address.
     package var isLocal: Bool {
-        host == "localhost" || host == "::1" || host.hasPrefix("127.")
+        host == "localhost"
+            || ["127.0.0.0/8", "::1"].contains { AddressRange($0)?.contains(host) == true }
     }
 
     package var description: String { HostPort.text(host, port) }

@@ -9,22 +9,28 @@ import MusterRuntime
 
 /// The command `serve`: the console and the HTTP API.
 enum ServeCommand {
+    private static let anonymous = CommandOption(
+        flag: "allow-anonymous",
+        summary: "let everybody who can reach --listen read all clusters, also from other machines",
+        isSetting: true)
+
     static let command = Command(
         "serve", "serve the web console, the HTTP API and metrics",
         discussion: """
             Reads the log itself. It works on any machine that can reach the log, even if no \
             manager runs. If the log does not exist yet, or does not answer, the command waits for \
             it. It accepts only connections from this machine, unless --listen names another \
-            address. With --serve-log in place of --listen, it also serves the log itself, and every \
+            address. That needs client certificates (--listen-authority), or --allow-anonymous. \
+            With --serve-log in place of --listen, it also serves the log itself, and every \
             client needs a credential of `token create`.
             """,
         examples: [
             .init("serve", "serve on http://127.0.0.1:6878"),
             .init(
-                "serve --listen 0.0.0.0:6878 --listen-name muster.example.com",
-                "serve on all networks"),
+                "serve --serve-log 0.0.0.0:6878 --listen-name muster.example.com",
+                "serve on all networks, to clients with a credential"),
         ],
-        options: [ListenOptions.console(isSetting: true)] + ListenOptions.further
+        options: [ListenOptions.console(isSetting: true), anonymous] + ListenOptions.further
             + LogServer.options + KubernetesServices.options,
         exitCodes: [.notPermitted, .notFound, .interrupted, .terminated]
     ) { call in
@@ -98,13 +104,21 @@ enum ServeCommand {
         let router = try ListenOptions.router(
             call, .console(Table.api, allowsRequests: tokens != nil))
         guard let settings = try ListenOptions.settings(call) else { return }
+        let isPublic = !settings.address.isLocal && settings.security?.authorities == nil
+        if isPublic, !call.flag(anonymous.name) {
+            throw CommandError.usage(
+                "everybody who can reach \(settings.address.description) could read all clusters of the log",
+                advice:
+                    "demand credentials with --serve-log in place of --listen, or certificates with --listen-authority; if the network or a proxy protects the address, add --allow-anonymous"
+            )
+        }
         try await log.openNow()
         let console = ConsoleServer(call, router, log, tokens: tokens)
         let server = try HTTPServer.start(settings, console.reply)
         let begin: @Sendable () -> Void = {
             let scheme = settings.security == nil ? "http" : "https"
             call.output.note("serving \(scheme)://\(server.address)\(router.home)")
-            if !settings.address.isLocal, settings.security?.authorities == nil {
+            if isPublic {
                 call.output.note(
                     "everybody who can reach this address can read all clusters of the log")
             }
