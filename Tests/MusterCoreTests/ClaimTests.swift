@@ -45,7 +45,7 @@ struct ClaimTests {
     {
         #expect(ask(permit, nil, session: 1) == nil)
         #expect(ask(permit, nil, session: 2) == nil)
-        #expect(ask(release, nil, by: user) == .unclearClaim)
+        #expect(ask(release, nil, by: user) == (user == "ann" ? .unclearClaim : .wrongPermit))
         #expect(world.permits(of: 1).count == 2)
     }
 

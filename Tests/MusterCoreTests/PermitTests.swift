@@ -236,11 +236,10 @@ struct PermitTests {
         #expect(staysHeld() == false)
     }
 
-    @Test mutating func `a release ends the only owner's permit, and fails the request that waits`()
-    {
+    @Test mutating func `a release ends the owner's permit, and fails the request that waits`() {
         #expect(world.askToStop(1, until: .finished) == nil)
         let request = finish(settling: 60)
-        #expect(world.ask(.release(node: one), by: "carl") == nil)
+        #expect(world.ask(.release(node: one)) == nil)
         #expect(world.permits(of: 1).isEmpty)
         #expect(world.outcome(of: request) == .failed(.permitEnded(one, "request")))
     }
@@ -270,9 +269,31 @@ struct PermitTests {
         #expect(staysHeld() == false)
         #expect(world.askToStop(1, by: "bob") == nil)
         #expect(world.ask(.release(node: one))?.code == .wrongPermit)
-        // Carl has had nothing here, so he can only mean Bob's permit.
-        #expect(world.ask(.release(node: one), by: "carl") == nil)
-        #expect(world.permits(of: 1).isEmpty)
+        #expect(world.ask(.release(node: one), by: "carl")?.code == .wrongPermit)
+        #expect(world.permits(of: 1).count == 1)
+    }
+
+    @Test mutating func `a release leaves the request of another that waits for reports`() {
+        let bobs = world.send(.holdUntilBack(node: one, lasting: .seconds(600)), by: "bob")
+        #expect(world.state.waitingRequest(bobs) != nil)
+        #expect(world.ask(.release(node: one)) != nil)
+        #expect(world.state.waitingRequest(bobs) != nil)
+    }
+
+    @Test(arguments: [true, false])
+    mutating func `the hold or pause of another ends only by its id`(isHold: Bool) {
+        world.state.policy = Policy()
+        let (node, length) = (isHold ? one : nil, Duration.seconds(600))
+        let end: Request.Action = isHold ? .release(node: one) : .resume
+        #expect(
+            world.ask(
+                isHold ? .hold(node: one, lasting: length) : .pause(lasting: length), by: "bob")
+                == nil)
+        #expect(world.ask(end)?.code == .unclearClaim)
+        let ids = world.state.claims(on: node).map(\.id)
+        #expect(ids.count == 1)
+        #expect(world.ask(end) { $0.permit = ids.first } == nil)
+        #expect(world.state.claims(on: node).isEmpty)
     }
 
     @Test mutating func `a release after the own hold has expired leaves the permit of another`() {

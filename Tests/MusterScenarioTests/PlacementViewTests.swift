@@ -51,7 +51,7 @@ import muster
         ("policy replicas=3 placement=propose", "an approval; `muster approve "),
         (
             "policy replicas=2\nwait 5s\nrequest pause\npolicy replicas=3",
-            "`muster resume` ends the pause"
+            "`muster status` shows how to end the pause"
         ),
         (
             "policy replicas=3 placement=observe\nwait 5s\nrequest hold n3\nrequest hold n4\n"

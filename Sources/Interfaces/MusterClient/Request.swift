@@ -17,6 +17,9 @@ public struct Request: Hashable, Sendable {
     public var onlyAtVersion: UInt64?
     /// The policies to override.
     public var overrides: [MembershipChange.Override] = []
+    /// The id of anybody's claim that `release` or `resume` ends, as `muster status` shows it; nil: they
+    /// end only the author's own.
+    public var claim: String?
 
     /// A request for any version, without overrides.
     ///
@@ -37,6 +40,7 @@ public struct Request: Hashable, Sendable {
             validFor: validity, onlyAt: onlyAtVersion.map { MembershipVersion($0) },
             overrides: overrides.map(\.core), action: try wish.core())
         request.sender = .here()
+        if let claim { request.permit = try ClientError.name(claim, "claim") }
         return request
     }
 }

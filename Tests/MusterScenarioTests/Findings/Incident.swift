@@ -56,9 +56,12 @@ enum Incident {
         case .held:
             .cluster(
                 fault: ["request hold n3; wait 5s; silence n3; wait 40s"], nodes: ["n3"],
-                says: "`muster release n3`", remedy: ["restart n3; request release n3"])
+                says: "`muster release n3 --claim unnamed`",
+                remedy: ["restart n3; request release n3"])
         case .paused:
-            .cluster(fault: ["request pause"], says: "`muster resume`", remedy: [.followAdvice])
+            .cluster(
+                fault: ["request pause"], says: "`muster resume --claim unnamed`",
+                remedy: [.followAdvice])
         case .approvalWaits:
             .cluster(
                 fault: ["policy joins=propose; up n4; wait 10s"], says: "`muster proposals`",
@@ -195,11 +198,12 @@ enum Incident {
         case .drained:
             .cluster(
                 "away", fault: listOfTwo + [.listed("r1", .drain(node: first))], nodes: ["n1"],
-                says: "`muster release n1`", remedy: [.listed("r2", .release(node: first))])
+                says: "`muster release n1 --claim r1`",
+                remedy: [.listed("r2", .release(node: first))])
         case .noReadyMember:
             .cluster(
                 "away", fault: [.listed(.nodeUp, "n1"), .listed("r1", .drain(node: first))],
-                nodes: ["n1"], says: "`muster release n1`",
+                nodes: ["n1"], says: "`muster release n1 --claim r1`",
                 remedy: [.listed("r2", .release(node: first))])
         case .nodeDisplaced:
             .cluster(

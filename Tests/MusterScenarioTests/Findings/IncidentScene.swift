@@ -173,7 +173,7 @@ struct IncidentStep: ExpressibleByStringInterpolation {
             let advice = try #require(
                 scene.findings.first?.symptoms.flatMap(\.advice).first, "\(scene.text)")
             var request = Request.ofOperator("advised", advice.action, overrides: advice.overrides)
-            request.riskedGroups = advice.riskedGroups
+            (request.riskedGroups, request.permit) = (advice.riskedGroups, advice.claim)
             scene.runner.world.take(.request(request))
         }
     }

@@ -77,10 +77,9 @@ enum Holds {
     {
         let drains = node.flatMap { draft.list.nodes[$0]?.drains.all } ?? []
         let all = try claims(on: node, in: draft.list).all + drains
-        let ended = node.flatMap { draft.list.nodes[$0]?.endedHolds } ?? EndedHolds()
         let meant: [Claim]
         do {
-            meant = try order.claimsToEnd(among: all, id: id, after: ended, at: draft.now)
+            meant = try order.claimsToEnd(among: all, id: id, at: draft.now)
         } catch {
             throw ListRefusal(error, on: node)
         }

@@ -79,12 +79,8 @@ package struct ClaimOrder: Hashable, Sendable {
 
     /// The holds or pauses that a `release` or `resume` means. Empty if there are none, or none with that id.
     ///
-    /// - Parameters:
-    ///   - id: the claim that the request names by its id, whoever owns it.
-    ///   - ended: the claims that have ended lately on the same node.
-    package func claimsToEnd(
-        among all: [Claim], id: RequestID?, after ended: EndedHolds, at now: Timestamp
-    )
+    /// - Parameter id: the claim that the request names by its id, whoever owns it.
+    package func claimsToEnd(among all: [Claim], id: RequestID?, at now: Timestamp)
         throws(ClaimObjection) -> [Claim]
     {
         try checkName(among: all, at: now)
@@ -94,26 +90,18 @@ package struct ClaimOrder: Hashable, Sendable {
             if named.isEmpty { throw .noClaim(named: name) }
             return named
         }
-        let meant = try unnamedClaims(among: all, after: ended, at: now)
-        if meant.isEmpty && !all.isEmpty { throw .onlyNamedClaims }
+        let meant = all.filter(isMeantWithoutName)
+        if meant.isEmpty, let objection = objectionToEnding(all) { throw objection }
         return meant
     }
 
-    /// The claims that a request without a name means: the sender's own, or else those of one other person.
-    package func unnamedClaims(among all: [Claim], after ended: EndedHolds, at now: Timestamp)
-        throws(ClaimObjection) -> [Claim]
-    {
-        let own = all.filter(owns)
-        let meant = (own.isEmpty ? all : own).filter { $0.name == nil }
-        guard let first = meant.first else { return [] }
-        // The sender may repeat a release, or may not know that their own claim has ended.
-        if own.isEmpty,
-            ended.recent(at: now, since: first).contains(where: { $0.owner == principal })
-        {
-            throw .unclear("your own claim has ended, and this one belongs to \(first.owner)")
-        }
-        guard meant.allSatisfy(first.hasSameOwner) else { throw .severalOwners }
-        return meant
+    /// Whether a `release` or `resume` with neither a name nor an id ends the claim.
+    package func isMeantWithoutName(_ claim: Claim) -> Bool { claim.name == nil && owns(claim) }
+
+    /// Why such a request leaves these claims; nil if there are none.
+    package func objectionToEnding(_ claims: [Claim]) -> ClaimObjection? {
+        if claims.contains(where: owns) { return .onlyNamedClaims }
+        return claims.first.map { $0.name == nil ? .anothersClaim($0) : .onlyNamedClaims }
     }
 }
 
@@ -127,6 +115,10 @@ package enum ClaimObjection: Error, Hashable, Sendable {
     package static let onlyNamedClaims = unclear(
         "a claim with a name ends only by that name or by its id")
     package static let severalOwners = unclear("the claims may belong to different people")
+
+    static func anothersClaim(_ claim: Claim) -> Self {
+        unclear("you have no claim, and that of \(claim.owner) ends only by its id")
+    }
 
     /// The request names a claim that does not exist.
     package static func noClaim(named name: RequestID) -> Self {

@@ -1,7 +1,6 @@
 /// The holds, permits and drains of a node that have ended lately.
 ///
-/// Others may not know of an end yet: a person still sends a release (rule 7.13), or an agent still
-/// reports the permit (rule 7.14).
+/// An agent may not know of an end yet, and still report the permit (rule 7.14).
 package struct EndedHolds: Hashable, Sendable {
     /// The oldest first.
     package var all: [Entry] = []
@@ -29,11 +28,6 @@ package struct EndedHolds: Hashable, Sendable {
     /// The entries of the last day, which is as long as a hold can last.
     package func recent(at now: Timestamp) -> [Entry] {
         all.filter { now - $0.end.at < Claim.lengthMax }
-    }
-
-    /// Those of them that have ended for good since the claim began.
-    package func recent(at now: Timestamp, since claim: Claim) -> [Entry] {
-        recent(at: now).filter { $0.end.why != .renewed && $0.end.at > claim.since }
     }
 
     /// Notes an end, and forgets those that are too old or too many.

@@ -29,13 +29,7 @@ struct ClusterWords {
         case .paused(let pause):
             Wording(
                 "automation is paused \(SymptomWords.until(pause))",
-                !context.requests.isEmpty
-                    ? context.requests
-                    : [
-                        Remedy(
-                            "to end this pause, run",
-                            CommandText(ending: .pause(pause), of: context.named))
-                    ],
+                context.requests,
                 detail:
                     "Muster begins no change by itself, but still carries out requests. Ask \(pause.owner) before you end the pause"
             )

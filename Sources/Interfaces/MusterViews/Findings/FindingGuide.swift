@@ -87,14 +87,16 @@ extension FindingCode {
                     "Somebody works on a node. Muster leaves it alone, and does not count on it.",
                 risk: "the groups of the node tolerate one failure less",
                 action:
-                    "A permit ends when the node is back or its owner has finished. `muster release NODE --cluster NAME` ends any hold."
+                    "A permit ends when the node is back or its owner has finished. Anybody can end a hold with `muster release NODE --claim ID --cluster NAME`."
             )
         case .drained:
             FindingGuide(
                 meaning:
                     "Somebody has taken a node of a list out of traffic. A drain does not expire.",
                 risk: "the other members get its traffic",
-                action: "When the work is done, run `muster release NODE --cluster NAME`.")
+                action:
+                    "When the work is done, run `muster release NODE --cluster NAME`. The drain of somebody else also needs `--claim ID`."
+            )
         case .nodeUnannounced:
             FindingGuide(
                 meaning:
@@ -138,7 +140,9 @@ extension FindingCode {
             FindingGuide(
                 meaning: "Somebody has paused automation. Requests still work.",
                 risk: "failed nodes are not replaced",
-                action: "Wait for the end of the pause, or run `muster resume --cluster NAME`.")
+                action:
+                    "Wait for the end of the pause, or run `muster resume --cluster NAME`. The pause of somebody else also needs `--claim ID`."
+            )
         case .approvalWaits:
             FindingGuide(
                 meaning: "The policy lets Muster only propose this kind of change.",

@@ -199,7 +199,7 @@ struct NodeWords {
     }
 
     private func held(_ hold: Claim) -> Wording {
-        let release = CommandText(releasing: hold, of: node, context.state, in: context.named)
+        let release = CommandText(ending: .hold(node, hold), of: context.named)
         return Wording(
             "node \(node) is held \(SymptomWords.until(hold))",
             [

@@ -73,9 +73,7 @@ struct Remedy: Sendable, ExpressibleByStringInterpolation {
     static func requests(_ advice: [Advice], in cluster: ClusterID?) -> [Remedy] {
         advice.map {
             var remedy = Remedy(
-                "to \($0.purpose), run",
-                CommandText(
-                    $0.action, overrides: $0.overrides, riskedGroups: $0.riskedGroups, of: cluster))
+                "to \($0.purpose), run", CommandText($0, of: cluster))
             if $0.overrides.contains(.belowFloor) {
                 remedy.remark =
                     "that leaves fewer voters than the policy wants, so prefer any other step"

@@ -113,7 +113,7 @@ struct ListWords {
                 [
                     Remedy(
                         "to end the hold, run",
-                        CommandText(releasing: hold, of: node, context.state, in: context.named))
+                        CommandText(ending: .hold(node, hold), of: context.named))
                 ])
         case .unsynced:
             ofNode(
@@ -206,13 +206,8 @@ struct ListWords {
             ["start \(node)", step("if \(other) has the data", .adopt(node: other)), removal])
     }
 
-    /// Beside other claims, a plain release could end one of those.
     private func release(_ drain: Claim, of name: NodeID) -> CommandText {
-        let known = context.state.nodes[name]?.listing.node
-        let isAlone = known?.drains.all.count == 1 && known?.holds.all.isEmpty == true
-        return isAlone && drain.name == nil
-            ? CommandText(.release(node: name), of: context.named)
-            : CommandText(ending: .hold(name, drain), of: context.named)
+        CommandText(ending: .hold(name, drain), of: context.named)
     }
 
     /// Rule 10.1: the log may have been lost, or the node may use the wrong one.

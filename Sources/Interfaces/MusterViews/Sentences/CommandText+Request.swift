@@ -6,15 +6,17 @@ extension CommandText {
     /// - Parameters:
     ///   - overrides: the policies that the request overrides. They need a reason.
     ///   - riskedGroups: the protected groups whose loss it accepts. They need a reason, too.
+    ///   - claim: the id of the claim that it ends.
     ///   - principal: the name under which the request is sent; nil: that of the user.
     ///   - cluster: nil: the log contains only one.
     package init(
         _ action: Request.Action, overrides: [Request.Override] = [], riskedGroups: [String] = [],
-        as principal: Principal? = nil, of cluster: ClusterID?
+        claim: RequestID? = nil, as principal: Principal? = nil, of cluster: ClusterID?
     ) {
         let (command, arguments, options) = Self.words(action)
         let name = principal.map { ["--as", $0.text] } ?? []
-        let text = Self(command, arguments: arguments, options: options + name, of: cluster)
+        let ended = claim.map { ["--claim", $0.text] } ?? []
+        let text = Self(command, arguments: arguments, options: options + ended + name, of: cluster)
         // A group can be at risk for several reasons.
         var named: Set<String> = []
         let groups = riskedGroups.filter { named.insert($0).inserted }
@@ -32,11 +34,10 @@ extension CommandText {
         }
     }
 
-    /// Beside other claims, a plain release could end one of those.
-    init(releasing hold: Claim, of node: NodeID, _ state: ClusterState, in cluster: ClusterID?) {
-        self =
-            hold.id == nil && state.claims(on: node).count == 1
-            ? Self(.release(node: node), of: cluster) : Self(ending: .hold(node, hold), of: cluster)
+    init(_ advice: Advice, as principal: Principal? = nil, of cluster: ClusterID?) {
+        self.init(
+            advice.action, overrides: advice.overrides, riskedGroups: advice.riskedGroups,
+            claim: advice.claim, as: principal, of: cluster)
     }
 
     private static func words(
@@ -134,9 +135,7 @@ extension Messages {
         _ advice: [Advice], as principal: Principal? = nil, in cluster: ClusterID?
     ) -> String {
         advice.map {
-            let line = CommandText(
-                $0.action, overrides: $0.overrides, riskedGroups: $0.riskedGroups, as: principal,
-                of: cluster)
+            let line = CommandText($0, as: principal, of: cluster)
             return "; to \($0.purpose), run `\(line)`"
         }.joined()
     }

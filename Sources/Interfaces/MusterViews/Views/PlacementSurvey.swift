@@ -95,7 +95,8 @@ package struct PlacementSurvey {
     private func explained(_ wait: Wait, _ reason: String) -> String {
         switch wait.refusal?.code {
         case .frozen, .blind: return "no move starts while removals are suspended: \(reason)"
-        case .paused: return "\(reason); `\(CommandText(.resume, of: named))` ends the pause"
+        case .paused:
+            return "\(reason); `\(CommandText("status", of: named))` shows how to end the pause"
         default: return reason
         }
     }

@@ -115,9 +115,9 @@ extension RequestCommands {
             With --name, this ends your claims of that name at once. --claim ends anybody's claim. Muster \
             then lets other nodes stop, so make sure that nobody is still going to stop this one.
 
-            Without either, it ends the drain of the node, and your claims without a name. If you have \
-            none, it ends those of the only other owner. If it is unclear what you mean, it lists the claims.
-            In a list of members, a drain is such a claim.
+            Without either, it ends only your own claims without a name. If you have none, it lists the \
+            claims with their ids. In a list of members, a drain is such a claim. In a Raft cluster, a \
+            drain has no owner, and ends too.
             """,
         examples: [
             .init("release n3 --name ticket-4711", "give that work up"),
@@ -142,6 +142,10 @@ extension RequestCommands {
 
     static let resume = command(
         "resume", "resume the automatic changes of a cluster",
+        discussion: """
+            This ends your own pause: that with the --name, or that without a name. --claim ends \
+            anybody's pause.
+            """,
         examples: [.init("resume --reason \"move done\"", "resume automatic changes")],
         arguments: [], options: [RequestOptions.name, RequestOptions.claim]
     ) { _ in [.resume] }

@@ -83,8 +83,11 @@ package struct ClaimRequest: RuleComponent {
 
     /// The events that reject the owner's earlier requests under this name, which would bring the claim back.
     var eventsTakingBackRequests: [Event] {
-        eventsRejectingRequests { name != nil && isOfSameWork($0) }
+        name == nil ? [] : eventsRejectingOwnRequests
     }
+
+    /// The same also for the requests without a name.
+    var eventsRejectingOwnRequests: [Event] { eventsRejectingRequests(where: isOfSameWork) }
 
     private func eventsEndingClaims(named name: RequestID) throws(RefusalError) -> [Event] {
         try throwIfRefused(refusalIfNameIsTaken)

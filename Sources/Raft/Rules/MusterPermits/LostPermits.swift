@@ -16,12 +16,6 @@ package struct LostPermits: RuleComponent {
 
     private static let reasonPrefix = "the journal had lost this permit"
 
-    /// Whether the journal is known to have lost decisions about the node that may still matter to somebody.
-    func mayHaveLostHolds(of nodeState: NodeState) -> Bool {
-        if let restore = cluster.restoredAt, now - restore < Claim.lengthMax { return true }
-        return nodeState.holds.contains { $0.reason.hasPrefix(Self.reasonPrefix) }
-    }
-
     /// The events that record the lost permits and extensions in a report.
     package func events(for report: GroupsReport) -> [Event] {
         var permitsByNode = SortedMap<NodeID, SortedMap<RequestID, KnownPermit>>()

@@ -1,11 +1,10 @@
-import MusterAdmission
 import MusterModel
 import MusterState
 import MusterVerdicts
 
 /// Rule 7.15: which claim does a request without a name mean?
 ///
-/// All guesses from users, sessions and earlier ends are here. None of them chooses a claim with a name.
+/// It never means a claim with a name, or that of another owner.
 /// In case of doubt the request is refused, because the owner of a wrongly ended permit would still stop the node.
 struct UnnamedClaims: RuleComponent {
     let situation: Situation
@@ -55,61 +54,32 @@ struct UnnamedClaims: RuleComponent {
     /// The events of a plain `release` or `resume`.
     func eventsEndingClaims() throws(RefusalError) -> [Event] {
         let all = cluster.claims(on: node)
-        var events = RequestAdmission(situation).eventsRejectingWaitingRequests(for: request) {
-            $0.holdsNode && $0.node == node && $0.claimName == nil
+        let own = all.filter { request.order.isMeantWithoutName($0.claim) }
+        if let permit = own.first?.permit,
+            !own.dropFirst().allSatisfy({ isOfSameSession($0, as: permit) })
+        {
+            throw RefusalError(Refusal(.severalOwners, on: node))
         }
-        events += try meant(among: all).flatMap { $0.eventsToEnd(.request) }
-        // One event ends both the drain and the hold without an id.
+        var events = ClaimRequest(situation, request).eventsRejectingOwnRequests
+        events += own.flatMap { $0.eventsToEnd(.request) }
+        // One event ends both the drain and the hold without an id. A drain has no owner.
         if let node, nodeState?.drained != nil, nodeState?.ordinaryHolds[nil] == nil {
             events.append(.node(.released(node, why: .request)))
         }
         if !events.isEmpty { return events }
-        if !all.isEmpty {
-            throw RefusalError(Refusal(.onlyNamedClaims, on: node))
+        if let node, let other = all.first(where: { $0.permit != nil && $0.claim.name == nil }) {
+            throw RefusalError(.anothersPermit(node, 1, other.claim.owner))
+        }
+        if let objection = request.order.objectionToEnding(all.map(\.claim)) {
+            throw RefusalError(Refusal(objection, on: node))
         }
         // A script may release the node after its permit has ended normally.
         if nodeState?.lastPermitEnd?.why == .back || nodeState?.plannedStop != nil { return [] }
         throw RefusalError(.notHeld(node))
     }
 
-    /// The caller's own claims. Without any, those of others: holds before a drain, and a drain before permits.
-    private func meant(among all: [LiveClaim]) throws(RefusalError) -> [LiveClaim] {
-        let own = all.filter { $0.claim.isOwned(bySenderOf: request) }
-        var meant = (own.isEmpty ? all : own).filter { $0.claim.name == nil }
-        if own.isEmpty, nodeState?.drained != nil || meant.contains(where: { $0.permit == nil }) {
-            meant.removeAll { $0.permit != nil }
-        }
-        // This refuses what is unclear about the holds and pauses alone.
-        do {
-            let ordinary = meant.filter { $0.permit == nil }.map(\.claim)
-            let ended = nodeState?.endedHolds ?? EndedHolds()
-            _ = try request.order.unnamedClaims(among: ordinary, after: ended, at: now)
-        } catch {
-            throw RefusalError(Refusal(error, on: node))
-        }
-        guard let first = meant.first, let permit = first.permit else { return meant }
-        if own.isEmpty, let nodeState, mayMeanEndedClaim(of: nodeState, insteadOf: permit) {
-            throw RefusalError(.anothersPermit(nodeState.identity.node, 1, permit.claim.owner))
-        }
-        guard meant.dropFirst().allSatisfy({ isOfSamePerson($0, as: permit) }) else {
-            throw RefusalError(Refusal(.severalOwners, on: node))
-        }
-        return meant
-    }
-
-    private func isOfSamePerson(_ other: LiveClaim, as permit: Permit) -> Bool {
-        guard permit.claim.hasSameOwner(as: other.claim) else { return false }
-        return other.permit.map { permit.sender?.session != nil && permit.sender == $0.sender }
-            ?? true
-    }
-
-    /// The sender may repeat a release, or may not know that their own claim has ended.
-    private func mayMeanEndedClaim(of nodeState: NodeState, insteadOf other: Permit) -> Bool {
-        let ended = nodeState.endedHolds.recent(at: now)
-        let mayLackAnEnd =
-            LostPermits(situation).mayHaveLostHolds(of: nodeState)
-            || ended.count == EndedHolds.countMax
-        return mayLackAnEnd || !nodeState.endedHolds.recent(at: now, since: other.claim).isEmpty
-            || ended.contains { $0.owner == request.principal }
+    /// Several people may work as one user.
+    private func isOfSameSession(_ other: LiveClaim, as permit: Permit) -> Bool {
+        other.permit.map { permit.sender?.session != nil && permit.sender == $0.sender } ?? true
     }
 }

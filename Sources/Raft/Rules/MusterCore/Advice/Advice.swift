@@ -9,6 +9,8 @@ package struct Advice: Hashable, Sendable {
     package var overrides: [Request.Override]
     /// The protected groups whose loss the request accepts.
     package var riskedGroups: [String] = []
+    /// The id of the claim that it ends. Whoever follows the advice need not be the owner.
+    package var claim: RequestID?
     /// What the request achieves, as a verb phrase such as "end the pause".
     package var purpose: String
 
@@ -18,6 +20,12 @@ package struct Advice: Hashable, Sendable {
         self.action = action
         self.overrides = overrides
         self.purpose = purpose
+    }
+
+    /// The request that ends a hold of the node; for nil, a pause.
+    package init(ending claim: Claim, on node: NodeID?, to purpose: String) {
+        self.init(node.map { .release(node: $0) } ?? .resume, to: purpose)
+        self.claim = claim.publicID
     }
 }
 
@@ -84,7 +92,7 @@ extension Advice {
         var request = Request(
             id: RequestID(unchecked: id), principal: Principal(unchecked: "muster"), reason: "",
             validFor: Request.validityDefault, onlyAt: nil, overrides: overrides, action: action)
-        request.riskedGroups = riskedGroups
+        (request.riskedGroups, request.permit) = (riskedGroups, claim)
         return request
     }
 

@@ -66,7 +66,10 @@ struct Adviser: ComponentWithAllocator {
         case .standalone:
             suggestions.append(
                 Advice(.configure(PolicyPatch()), to: "manage it with the default policy"))
-        case .paused: suggestions.append(Advice(.resume, to: "end the pause"))
+        case .paused:
+            suggestions += cluster.pauses.all.map {
+                Advice(ending: $0, on: nil, to: "end the pause of \($0.owner)")
+            }
         case .restored: suggestions.append(Advice(.adopt(node: nil), to: "confirm the list"))
         case .quorumLost:
             // The voters' new disks may hold a restored backup, so suggest adopting that data.
@@ -144,7 +147,9 @@ struct Adviser: ComponentWithAllocator {
             ]
         // The owner of a permit may be about to stop the node. The finding about that permit has its own advice.
         case .held where nodes[node]?.permits == nil:
-            return [Advice(.release(node: node), to: "end the hold of \(name)")]
+            return (nodes[node]?.ordinaryHolds.all ?? []).map {
+                Advice(ending: $0, on: node, to: "end the hold of \(name) by \($0.owner)")
+            }
         case .floor:
             // Prefer nodes that are already learners as the successor.
             let others = nodes.filter { $0.key != node && $0.value.agent.isHeard }

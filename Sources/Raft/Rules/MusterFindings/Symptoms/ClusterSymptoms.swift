@@ -91,8 +91,7 @@ struct ClusterSymptoms {
     private var symptomsOfPauses: [Symptom] {
         state.pauses.live(at: examined.now).map { pause in
             Symptom(.paused, .cluster(.paused(pause)), .notice).advising(
-                pause.id == nil && state.pauses.all.count == 1
-                    ? [Advice(.resume, to: "end the pause")] : [])
+                [Advice(ending: pause, on: nil, to: "end this pause")])
         }
     }
 
