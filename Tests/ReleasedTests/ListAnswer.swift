@@ -58,6 +58,9 @@ struct ListAnswer {
         let words = try #require(object["ask"] as? [String])
         var result = try #require(object["result"])
         if words == ["status", "--cluster", "last-copy"] { result = try Self.asOutage(result) }
+        if words.first == "members", ["copies", "no-data", "proposing"].contains(words.last) {
+            result = try Self.asReportedDown(result)
+        }
         try self.init(words, code: #require(object["code"] as? Int), result: result)
     }
 
@@ -70,6 +73,18 @@ struct ListAnswer {
         status["clusters"] = clusters
         status["findings"] = [["code": "noReadyMember", "nodes": ["n1"]]] + findings
         return status
+    }
+
+    /// In these frozen lists, events have made the members down. Their removals have that cause now, as the
+    /// changelog says.
+    private static func asReportedDown(_ recorded: Any) throws -> Any {
+        var answer = try #require(recorded as? [String: Any])
+        var periods = try #require(answer["members"] as? [[String: Any]])
+        for index in periods.indices where periods[index]["endCause"] as? String == "silence" {
+            periods[index]["endCause"] = "nodeDown"
+        }
+        answer["members"] = periods
+        return answer
     }
 
     private init(_ words: [String], code: Int, result: Any) throws {

@@ -28,3 +28,22 @@ def test_the_claim_of_a_colleague_ends_only_by_its_id(begin, end, code):
         orders.run(*begin.split(), "--as", "ann")
         orders.run(*end.split(), "--as", "ann")
         assert codes(orders) == []
+
+
+def test_a_removal_has_the_cause_that_has_made_the_node_down():
+    with Orders("--sync", "none", "--removal-delay", "4s", "--lease", "1s", "--heartbeat-interval", "300ms") as orders:
+        orders.join("n1", "n2", "n3", "n4", "n5")
+        orders.run("pause")
+        orders.publish("node-down", "n4", "--reason", "out of memory")
+        orders.publish("node-down", "n5", "--reason", "an earlier crash")
+        orders.publish("node-up", "n5")
+        orders.wait("orders", "node/n4=down", "node/n5=up")
+        orders.publish("heartbeat", "n5")
+        orders.wait("orders", "node/n5=down")
+        assert {each["node"]: each["cause"] for each in orders.ask("removals")["removals"]} == {"n4": "nodeDown", "n5": "silence"}
+        orders.run("resume")
+        orders.wait("orders", "node/n4=removed", "node/n5=removed")
+        periods = orders.ask("members", "--since", "1h")["members"]
+        assert [(each["endCause"], each.get("endReason")) for each in periods[3:]] == [("nodeDown", "out of memory"), ("silence", None)]
+        assert "because it was reported as down" in orders.run("why", "n4").stdout
+        assert "because it stayed silent" in orders.run("why", "n5").stdout

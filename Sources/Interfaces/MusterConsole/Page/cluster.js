@@ -67,7 +67,7 @@ export function cluster(name, context) {
 }
 
 const removedBecause = {
-  request: 'on request', leave: 'it has left', silence: 'it was silent', replaced: 'it was replaced',
+  request: 'on request', leave: 'it has left', silence: 'it stayed down', replaced: 'it was replaced',
   external: 'not by Muster, but with the tools of the engine',
 };
 

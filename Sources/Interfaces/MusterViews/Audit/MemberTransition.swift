@@ -38,7 +38,7 @@ package struct MemberTransition: Sendable {
 
     /// The kind of a motive.
     package enum Cause: String, CaseIterable, Sendable, ResultConvertible {
-        case founder, request, policy, replacement, silence, leave, external
+        case founder, request, policy, replacement, silence, nodeDown, leave, external
         case cancelled, groupDeleted, newRole
     }
 
@@ -62,7 +62,8 @@ package struct MemberTransition: Sendable {
         case .request: "\(motive.author?.name ?? "somebody") asked for it"
         case .policy: after == nil ? "a rule of Muster decided it" : "the policy lets it join"
         case .replacement: after == nil ? "it was replaced" : "it replaces a member"
-        case .silence: "it stayed down"
+        case .silence: "it stayed silent"
+        case .nodeDown: "it was reported as down, and stayed down"
         case .leave: "it asked to be removed"
         case .external: "of a change in the engine itself, not by Muster"
         case .cancelled: "its join was given up"

@@ -39,7 +39,7 @@ package struct MemberTransitions {
         case .cluster(.policyConfigured), .cluster(.forgotten), .request(.waits),
             .group(.configurationObserved), .group(.deleted), .group(.recreated),
             .change(.started), .change(.ended), .node(.started), .node(.leaveAnnounced),
-            .node(.joined), .node(.removed), .node(.forgotten), .list(.wentDown),
+            .node(.down), .node(.joined), .node(.removed), .node(.forgotten), .list(.wentDown),
             .list(.joinRequested), .list(.joinAbandoned), .list(.memberAdded),
             .list(.memberRemoved):
             true

@@ -14,6 +14,8 @@ struct MembershipMemory {
     private var plans: [NodeID: Plan] = [:]
     /// The last reason that was given for a node's leave or its being down.
     private var lastWords: [NodeID: String] = [:]
+    /// The nodes of a list that an event has last made down, and not their silence.
+    private var reportedDown: Set<NodeID> = []
 
     /// The motives that a change gives for the coming and the going of one node.
     private struct Plan {
@@ -50,7 +52,7 @@ struct MembershipMemory {
             roles[node] = after
             var motive = motive(of: node, isGoing: after == nil, hints, state)
             if after == nil, let words = lastWords.removeValue(forKey: node), motive.reason.isEmpty,
-                [.leave, .silence].contains(motive.cause)
+                [.leave, .silence, .nodeDown].contains(motive.cause)
             {
                 motive.reason = words
             }
@@ -124,6 +126,8 @@ struct MembershipMemory {
         case .started(let up, _):
             hints.nodes.insert(up.identity.node)
             lastWords[up.identity.node] = nil
+        case .down(let node, _, _):
+            if reportedDown.remove(node) != nil { lastWords[node] = nil }
         case .leaveAnnounced(let node, let reason): lastWords[node] = reason
         case .joined(let node):
             hints.nodes.insert(node)
@@ -145,7 +149,9 @@ struct MembershipMemory {
         _ event: DescribedListEvent, by author: RequestAuthor?, _ hints: inout Hints
     ) {
         switch event {
-        case .wentDown(let node, let reason): lastWords[node] = reason
+        case .wentDown(let node, let reason):
+            lastWords[node] = reason
+            reportedDown.insert(node)
         case .joinRequested(let node, _): plans[node] = Plan(arrival: Motive(.request, by: author))
         case .joinAbandoned(let node): plans[node] = nil
         case .dataGained(let node, let how) where how != .copied:
@@ -157,7 +163,8 @@ struct MembershipMemory {
             lastWords[command.node] = nil
         case .memberRemoved(let command, let why):
             hints.nodes.insert(command.node)
-            hints.motives[command.node] = Motive(MemberTransition.Cause(why), by: author)
+            let isReported = reportedDown.remove(command.node) != nil && why == .silence
+            hints.motives[command.node] = Motive(isReported ? .nodeDown : .init(why), by: author)
         default: break
         }
     }

@@ -73,13 +73,27 @@ package struct ListStory {
     }
 
     private func removal(in entries: [HistoryEntry]) -> String? {
-        for decision in entries.reversed().map(\.decision) {
+        for (index, decision) in entries.map(\.decision).enumerated().reversed() {
             for case .list(.memberRemoved(let command, let why)) in decision.events
             where command.node == name {
-                let cause = why == .request ? "" : ", \(ListSentences.words(why))"
+                let words = why == .silence ? causeOfAbsence(in: entries[...index]) : nil
+                let cause = why == .request ? "" : ", \(words ?? ListSentences.words(why))"
                 let author = RequestAuthor(of: decision, InputReader())
                 let person = author?.name ?? decision.principal?.text ?? "Muster"
                 return "\(name) was removed at \(Messages.moment(decision.at)) by \(person)\(cause)"
+            }
+        }
+        return nil
+    }
+
+    /// What has last made the node down; nil if these decisions do not show it.
+    private func causeOfAbsence(in entries: ArraySlice<HistoryEntry>) -> String? {
+        for event in entries.flatMap(\.decision.events).reversed() {
+            switch event {
+            case .list(.wentDown(name, let reason)):
+                return "because it was reported as down" + Narrator.quoted(reason)
+            case .node(.down(name, _, _)): return "because it stayed silent"
+            default: continue
             }
         }
         return nil

@@ -1,6 +1,7 @@
 internal import MusterCommandLine
 internal import MusterCore
 internal import MusterFindings
+internal import MusterList
 package import MusterModel
 internal import MusterState
 
@@ -52,10 +53,26 @@ package struct RemovalView: ResultObject {
         case scheduled, blocked, proposed, running, stalled, observed
     }
 
+    /// The reason of a `Change`, or the event that has made a member of a list down.
+    fileprivate enum Cause: String, CaseIterable, ResultConvertible {
+        case request, policy, silence, nodeDown, leave, replaced
+
+        init(_ reason: Change.Reason) {
+            self =
+                switch reason {
+                case .request: .request
+                case .policy: .policy
+                case .silence: .silence
+                case .leave: .leave
+                case .replaced: .replaced
+                }
+        }
+    }
+
     private let cluster: ClusterID
     private var listVersion: MembershipVersion?
     let node: NodeID
-    private let cause: Change.Reason
+    private let cause: Cause
     package let phase: Phase
     private let store: StoreID
     private var since: Timestamp?
@@ -87,7 +104,7 @@ extension RemovalView {
         let (state, now) = (snapshot.state, snapshot.now)
         if let change = state.progress(of: .change(node)), change.kind.isRemoval {
             self.init(
-                cluster: state.id, node: node, cause: change.reason,
+                cluster: state.id, node: node, cause: Cause(change.reason),
                 phase: change.isStalled ? .stalled : .running, store: change.store,
                 since: change.began,
                 blocked: change.steps.compactMap { $0.value.blocked }.first)
@@ -99,7 +116,9 @@ extension RemovalView {
         guard let known = state.nodes[node] else { return nil }
         if let removal = known.removal, let phase = RemovalPhase(of: node, in: state, at: now) {
             self.init(
-                cluster: state.id, node: node, cause: .silence, phase: Phase(phase),
+                cluster: state.id, node: node,
+                cause: known.listing.node?.isSaidToBeDown == true ? .nodeDown : .silence,
+                phase: Phase(phase),
                 store: removal.store, since: removal.since, due: removal.due,
                 left: max(removal.due - now, .zero))
             switch phase {
