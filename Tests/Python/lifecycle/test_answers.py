@@ -1,9 +1,13 @@
 """What commands answer about a list is true without any option."""
+import contextlib
 import json
+import pathlib
 import re
 import shlex
+import signal
 
 import pytest
+from fixtures.patience import PATIENCE, wait_for
 
 from lifecycle.orders import Orders
 
@@ -47,3 +51,28 @@ def test_a_removal_has_the_cause_that_has_made_the_node_down():
         assert [(each["endCause"], each.get("endReason")) for each in periods[3:]] == [("nodeDown", "out of memory"), ("silence", None)]
         assert "because it was reported as down" in orders.run("why", "n4").stdout
         assert "because it stayed silent" in orders.run("why", "n5").stdout
+
+
+def waits_for_records(pid: int) -> bool:
+    """A reader that follows a SQLite log watches its file."""
+    with contextlib.suppress(FileNotFoundError):
+        return any("inotify wd:" in each.read_text() for each in pathlib.Path(f"/proc/{pid}/fdinfo").iterdir())
+    return False
+
+
+@pytest.mark.parametrize("state", ["removed", "down"])
+def test_wait_sees_a_state_that_is_over_when_it_reads_the_decision(state):
+    with Orders("--sync", "none") as orders:
+        orders.join("n1", "n2")
+        orders.start("wait", [orders.program, "wait", "--for", f"node/n2={state}", "--timeout", "30s"])
+        waiting = orders.processes[-1]
+        wait_for("it follows the journal", lambda: waits_for_records(waiting.pid))
+        waiting.send_signal(signal.SIGSTOP)
+        orders.publish("node-down", "n2")
+        orders.wait("orders", "node/n2=down")
+        orders.run("remove", "n2")
+        orders.publish("node-up", "n2")
+        orders.wait("orders", "node/n2=up")
+        orders.run("add", "n2")
+        waiting.send_signal(signal.SIGCONT)
+        assert waiting.wait(PATIENCE) == 0

@@ -23,8 +23,9 @@ enum WaitCommand {
             =ended; cluster/NAME=configured, =thawed, or =quiet if no \
             change, move or removal is in progress or due; seq=NUMBER for a decision.
 
-            If there are several conditions, they must be met at the same time. Clusters, nodes \
-            and groups need not exist yet. The command ends with exit code 8 at the time limit.
+            If there are several conditions, they must be met at the same time. A state \
+            counts even if the next decision ends it. Only quiet, and joined and healthy in a Raft \
+            cluster, are about the present. Clusters, nodes and groups need not exist yet. The command ends with exit code 8 at the time limit.
             """,
         examples: [
             .init("wait --for node/n4=joined --timeout 5m", "wait until n4 has joined"),
@@ -54,9 +55,18 @@ enum WaitCommand {
             var loader = ProjectionLoader()
             // A condition may name another cluster than --cluster.
             loader.leavesOutOtherClusters = conditions.allSatisfy { $0.cluster == nil }
+            var passed = PassedStates(
+                conditions, in: try call.name(option: CommonOptions.cluster.name))
+            // Decisions also arrive while the journal is loaded.
+            let before = try await log.ranges(of: [.journal])
+            loader.onAccepted = { entry, cluster in
+                let isNew =
+                    entry.position.offset >= before[entry.position.partition]?.upperBound ?? .zero
+                if isNew { passed.note(entry, cluster) }
+            }
             let query = try await Query(call, log, by: loader)
             let result = try await query.follow {
-                try await wait(conditions, until: end, query, $0)
+                try await wait(conditions, after: passed, until: end, query, $0)
             }
             try call.show(result)
             return result.isMet ? .ok : .timedOut
@@ -64,18 +74,21 @@ enum WaitCommand {
     }
 
     private static func wait(
-        _ conditions: [WaitCondition], until end: ContinuousClock.Instant, _ query: Query,
+        _ conditions: [WaitCondition], after loaded: PassedStates,
+        until end: ContinuousClock.Instant, _ query: Query,
         _ follower: JournalFollower
     ) async throws -> WaitResult {
         let live = LiveLines(query.context)
         defer { live.end() }
         let chosen = query.scope.cluster
+        var passed = loaded
         while true {
             let states = follower.projection.keptClusters
             if chosen == nil, states.count > 1, conditions.contains(where: { $0.cluster == nil }) {
                 // Explains that the cluster must be named.
                 _ = try query.cluster()
             }
+            if passed.result.isMet { return passed.result }
             var result = WaitResult(rows: [])
             for condition in conditions {
                 var snapshot: ClusterSnapshot?
@@ -95,8 +108,35 @@ enum WaitCommand {
                         "waiting for \(row.condition): \(found)",
                         row.outcome.isMet ? .good : .plain)
                 })
-            _ = try await follower.next(
-                waitingUpTo: min(end - ContinuousClock.now, .seconds(1)))
+            (passed.result, passed.usual) = (result, chosen ?? states.first?.id)
+            try await follower.read(waitingUpTo: min(end - ContinuousClock.now, .seconds(1))) {
+                passed.note($0, $1)
+            }
+        }
+    }
+}
+
+/// Finds the first decision after which all conditions are met. Later ones may arrive together with it.
+private struct PassedStates {
+    private let conditions: [WaitCondition]
+    /// The cluster of the conditions that name none; nil until it is known.
+    var usual: ClusterID?
+    /// The outcomes after that decision, or else after the last one.
+    var result: WaitResult
+
+    init(_ conditions: [WaitCondition], in usual: ClusterID?) {
+        self.conditions = conditions
+        self.usual = usual
+        result = WaitResult(
+            rows: conditions.map { .init(condition: $0.text, outcome: $0.outcome(nil)) })
+    }
+
+    mutating func note(_ entry: HistoryEntry, _ cluster: AnyCluster) {
+        if result.isMet { return }
+        usual = usual ?? entry.cluster
+        for (index, condition) in conditions.enumerated()
+        where condition.cluster ?? usual == entry.cluster {
+            result.rows[index].outcome = condition.outcome(after: entry.decision, cluster)
         }
     }
 }
@@ -113,7 +153,7 @@ private struct WaitResult: ResultObject {
 
     struct Row: ResultObject {
         let condition: String
-        let outcome: WaitCondition.Outcome
+        var outcome: WaitCondition.Outcome
 
         static let form = ResultForm<Row>([
             .init("wish", "the condition", title: "condition") { $0.condition },
@@ -138,10 +178,24 @@ struct WaitCondition {
     private(set) var cluster: ClusterID?
     /// Whether heartbeats and observations must be read for it.
     let needsEvidence: Bool
+    private let word: String
+    private var node: NodeID?
     private let check: (ClusterSnapshot) -> Outcome
 
     func outcome(_ snapshot: ClusterSnapshot?) -> Outcome {
         snapshot.map(check) ?? (false, ["the cluster does not exist yet"])
+    }
+
+    /// The outcome just after a decision, which later ones may have followed. The reports of that moment are
+    /// gone, and a quiet that is over is of no use.
+    func outcome(after decision: Decision, _ cluster: AnyCluster) -> Outcome {
+        if word == "quiet" || needsEvidence && cluster.raft != nil { return (false, []) }
+        // One decision of a list can remove a node and forget it.
+        for case .list(.memberRemoved(let command, _)) in decision.events
+        where word == Membership.removed.rawValue && command.node == node {
+            return (true, [word])
+        }
+        return check(ClusterSnapshot(cluster.described, Evidence()))
     }
 
     private static let forms: [(form: String, words: [String])] = [
@@ -162,6 +216,7 @@ struct WaitCondition {
         guard sides.count == 2, let first = path.first else { throw Self.error(text, nil) }
         let kind = first == "saga" ? "change" : first
         let word = String(sides[1])
+        self.word = word
         needsEvidence = word == "healthy" || word == "joined"
         if path == ["seq"] {
             guard let number = UInt64(word), number > 0 else {
@@ -181,6 +236,7 @@ struct WaitCondition {
         switch kind {
         case "node":
             let node: NodeID = try call.name(path[1], "node")
+            self.node = node
             check = { Self.check(node, word, $0) }
         case "group":
             let group: GroupID = try call.name(path[1], "group")
@@ -216,7 +272,7 @@ struct WaitCondition {
     ) -> Outcome {
         let state = snapshot.state
         // A forgotten node is only known by the tombstone of its disk.
-        let isOut = state.tombstones.contains { $0.value.node == node }
+        var isOut: Bool { state.tombstones.contains { $0.value.node == node } }
         guard let membership = state.membership(of: node) ?? (isOut ? .removed : nil) else {
             return (false, ["unknown"])
         }
