@@ -40,12 +40,7 @@ package struct RequestRun: Sendable {
     /// The outcome at the end of the request, or at the time limit. A request whose id is already
     /// in the journal is not sent again.
     package func outcome() async throws -> RequestOutcome {
-        if isDry {
-            return try await requester.withQuery(for: .read) { query in
-                query.sayFreshness()
-                return try await dryRun(query)
-            }
-        }
+        if isDry { return try await dryRun(followedBy: [], areSentTogether: false)[0] }
         return try await requester.withQuery(for: .publish) { query in
             let state = try target(query)
             let known = state.requests.first { $0.id == request.id }
@@ -150,18 +145,31 @@ package struct RequestRun: Sendable {
 
     // MARK: Dry run
 
-    private func dryRun(_ query: Query) async throws -> RequestOutcome {
-        let state = try target(query)
-        if state.requests.contains(where: { $0.id == request.id }) {
-            requester.context.note(
-                "the request id \(request.id.text) was used before, so the request would have no "
-                    + "effect")
+    /// The outcomes that this request and the following ones would have, up to the first that would fail.
+    ///
+    /// - Parameter areSentTogether: whether none waits for an earlier one, or is left out after a failure.
+    package func dryRun(followedBy others: [RequestRun], areSentTogether: Bool) async throws
+        -> [RequestOutcome]
+    {
+        let awaitsEach = !areSentTogether && limit != nil
+        return try await requester.withQuery(for: .read) { query in
+            query.sayFreshness()
+            let state = try target(query)
+            var series = DryRunSeries(
+                state, try await query.evidence(of: state), at: query.now, awaitsEach: awaitsEach)
+            var outcomes: [RequestOutcome] = []
+            for request in [request] + others.map(\.request) {
+                if state.requests.contains(where: { $0.id == request.id }) {
+                    requester.context.note(
+                        "the request id \(request.id.text) was used before, so the request would have no "
+                            + "effect")
+                }
+                let outcome = series.outcome(of: request, namesCluster: query.namesCluster)
+                outcomes.append(outcome)
+                if awaitsEach, outcome.exitCode != .ok { break }
+            }
+            return outcomes
         }
-        let evidence = try await query.evidence(of: state)
-        var outcome = RequestOutcome.dryRun(
-            request, state, evidence, at: query.now, namesCluster: query.namesCluster)
-        outcome.addFindings(of: ClusterSnapshot(state, evidence, now: query.now))
-        return outcome
     }
 
     // MARK: Sending

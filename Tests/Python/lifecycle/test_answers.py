@@ -76,3 +76,15 @@ def test_wait_sees_a_state_that_is_over_when_it_reads_the_decision(state):
         orders.run("add", "n2")
         waiting.send_signal(signal.SIGCONT)
         assert waiting.wait(PATIENCE) == 0
+
+
+@pytest.mark.parametrize("line", ["remove n1 n2 n3", "remove n2 n3", "drain n1 n2", "remove n2 n3 --if-version 3"])
+def test_a_dry_run_for_several_nodes_answers_as_the_request_does(line):
+    def answer(*options: str) -> tuple[int, list[str | None]]:
+        done = orders.run(*line.split(), *options, "-o", "json", check=False)
+        first = json.loads(done.stdout)
+        return done.returncode, [each.get("refusal", {}).get("code") for each in [first, *first.get("others", [])]]
+
+    with Orders() as orders:
+        orders.join("n1", "n2", "n3")
+        assert answer("--dry-run") == answer()

@@ -104,6 +104,13 @@ extension ClusterState {
     /// What a list would answer now to the last of some requests, after it has had the others. Nil if the rules
     /// of Raft decide one of them.
     package func dryRunInList(_ requests: [Request], at moment: Timestamp) -> [Event]? {
+        list(after: requests, at: moment)?.events
+    }
+
+    /// The list as those requests would leave it, with the answer to the last one.
+    package func list(after requests: [Request], at moment: Timestamp) -> (
+        cluster: AnyCluster, events: [Event]
+    )? {
         // Where the policy has a short removal delay, the managers accept one.
         let isShort = policy.map { $0.removalDelay < Policy.removalDelayMin } ?? false
         var (cluster, events) = (AnyCluster(self), [Event]?.none)
@@ -117,7 +124,7 @@ extension ClusterState {
             cluster.evolve(decision, hash: head.hash)
             events = decision.described.events
         }
-        return events
+        return events.map { (cluster, $0) }
     }
 }
 

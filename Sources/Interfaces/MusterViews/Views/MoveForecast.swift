@@ -18,6 +18,8 @@ struct MoveForecast {
     private(set) var proofs: [Proof] = []
     /// False if more moves may follow.
     private(set) var isComplete = false
+    /// The state after these moves.
+    private(set) var outcome: ClusterState
     /// Why automation will not start further moves; nil if it will, or if none is wanted.
     private var rest: String?
 
@@ -35,6 +37,7 @@ struct MoveForecast {
         next.assume(events, at: moment)
         guard next.isPlaced else { return nil }
         let decided = next
+        outcome = next
         add(events)
         let wake = Input(cluster: state.id, source: .manager, content: .wake(.placement))
         for _ in 0..<min(2000, max(16, Self.workMax / max(1, state.groups.count))) {
@@ -46,6 +49,7 @@ struct MoveForecast {
             if isComplete { break }
             next.assume(started, at: moment)
         }
+        outcome = next
         let survey = PlacementSurvey(next, at: next.at, named: named)
         if isComplete, let first = survey.problems.first(where: { $0.kind != .crowded }) {
             rest = "afterwards, for example in \(first.group.text): \(first.sentence)"
@@ -120,7 +124,7 @@ extension Request.Action {
 
 extension ClusterState {
     /// Applies events that no journal contains.
-    fileprivate mutating func assume(_ events: [Event], at moment: Timestamp) {
+    mutating func assume(_ events: [Event], at moment: Timestamp) {
         let decision = Decision(
             at: max(at, moment), cause: .timer(.placement), considered: [], evidence: nil,
             principal: nil, correlation: "", manager: ManagerIdentity(id: .unknown, version: ""),

@@ -90,7 +90,7 @@ extension RequestOutcome {
     }
 
     /// Where the policy has a short removal delay, the managers accept one.
-    private static func decide(
+    static func decide(
         _ request: Request, _ state: ClusterState, _ evidence: Evidence, at moment: Timestamp
     ) -> [Event] {
         if let events = state.dryRunInList([request], at: moment) { return events }

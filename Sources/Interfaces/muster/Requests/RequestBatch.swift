@@ -26,8 +26,12 @@ enum RequestBatch {
         let watch = isWaiting ? call.endOnSignal { start + sent.words } : nil
         defer { watch?.end() }
         var outcomes: [RequestOutcome] = []
-        if case .add? = actions.first {
-            // New nodes may have to wait for each other.
+        // New nodes may have to wait for each other.
+        let areSentTogether = if case .add? = actions.first { true } else { false }
+        if call.flag("dry-run"), let first = runs.first {
+            outcomes = try await first.dryRun(
+                followedBy: Array(runs.dropFirst()), areSentTogether: areSentTogether)
+        } else if areSentTogether {
             outcomes = try await together(runs)
         } else {
             for run in runs where outcomes.allSatisfy({ $0.exitCode == .ok }) {
