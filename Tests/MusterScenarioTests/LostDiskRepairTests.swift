@@ -1,3 +1,4 @@
+import MusterFindings
 import MusterModel
 import MusterState
 import MusterViews
@@ -13,7 +14,10 @@ import Testing
         let state = scene.world.state
         #expect(state.isFlapping(NodeID(unchecked: "n2"), at: scene.world.now))
         #expect(scene.commands("promoteMember", for: "n3").count == 1)
-        #expect(scene.status(.trouble) == "")
+        let problems = ClusterProblems(
+            of: state, scene.world.evidence, now: scene.world.now, isAlone: true
+        ).problems
+        #expect(problems.filter { $0.weight == .trouble }.map(\.symptom.code) == [.voterUnstable])
     }
 
     @Test func `the replicas go elsewhere while the node waits for a person`() throws {

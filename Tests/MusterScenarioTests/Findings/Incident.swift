@@ -144,6 +144,10 @@ enum Incident {
             .cluster(
                 fault: ["lag n3 100000; wait 30s"], nodes: ["n3"], says: "check the server of n3",
                 remedy: ["lag n3 0"])
+        case .voterUnstable:
+            .cluster(
+                fault: Array(repeating: "silence n3; wait 40s; return n3; wait 10s", count: 3),
+                nodes: ["n3"], says: "look for crashes", remedy: ["wait 20m"])
         case .leaderUnstable:
             .cluster(
                 fault: [

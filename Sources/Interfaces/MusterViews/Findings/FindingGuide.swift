@@ -310,6 +310,14 @@ extension FindingCode {
                 action:
                     "Check that its server runs, and read its output. A slow disk or network is a "
                     + "common cause.")
+        case .voterUnstable:
+            FindingGuide(
+                meaning:
+                    "A voter runs, but has failed too often lately. Proofs do not count it as healthy.",
+                risk: "it may fail again, and changes or stops of other nodes can be refused",
+                action:
+                    "Find the cause in the output of its server and its agent. The node counts again "
+                    + "at most half an hour after its last failure.")
         case .leaderUnstable:
             FindingGuide(
                 meaning:

@@ -22,6 +22,15 @@ struct NodeWords {
             DownMemberWords(context: context, node: node, outlook: outlook, startRisk: startRisk)
                 .wording(liveness, standby: standby)
         case .agentSilent(let leader, let isBlocked): silentAgent(leader, isBlocked: isBlocked)
+        case .unstable(let end):
+            Wording(
+                "voter \(node) has failed too often, and does not count as healthy before \(Messages.moment(end))",
+                [
+                    Remedy(
+                        "to see its failures, run", CommandText("why", node.text, of: context.named)
+                    ),
+                    .guess("look for crashes, a high load or lost packets on \(node)"),
+                ])
         case .neverHeard where requests.isEmpty:
             Wording("member \(node) has never sent a heartbeat", [.guess("start its agent")])
         case .neverHeard:

@@ -18,7 +18,8 @@ package enum FindingCode: String, CaseIterable, Sendable {
         engineAlarm
     case reportContradicted
     // Groups
-    case groupGone, majorityLost, leaderUnknown, voterUnhealthy, leaderUnstable, copiesMissing
+    case groupGone, majorityLost, leaderUnknown, voterUnhealthy, voterUnstable, leaderUnstable
+    case copiesMissing
     // Lists
     case noReadyMember
     // Muster's work
@@ -54,7 +55,8 @@ package enum FindingCode: String, CaseIterable, Sendable {
             .serverUnobserved, .nodesSilent, .memberDown, .agentSilent, .dataCorrupt, .diskFull,
             .addressWrong, .serverDown, .serverSilent, .networkPartition, .engineAlarm,
             .reportContradicted,
-            .majorityLost, .leaderUnknown, .voterUnhealthy, .leaderUnstable, .copiesMissing:
+            .majorityLost, .leaderUnknown, .voterUnhealthy, .voterUnstable, .leaderUnstable,
+            .copiesMissing:
             .fault
         case .removalsSuspended, .removalBlocked, .changeStuck, .nodeAvoided, .diskStaysFull:
             .blockedWork

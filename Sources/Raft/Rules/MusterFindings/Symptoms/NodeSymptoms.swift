@@ -13,6 +13,8 @@ package enum NodeCondition: Sendable {
     /// server; nil if the server is itself a leader that others follow.
     /// `isBlocked` says whether the agent has last reported that it cannot observe its server.
     case agentSilent(reachedBy: NodeID?, isBlocked: Bool)
+    /// Rule 3.8: the voter is up, but counts as healthy only from this time on.
+    case unstable(until: Timestamp)
     /// A group lists the node as a member, but no agent has announced the node.
     case neverHeard
     /// Muster has forgotten the node, but it is a member and its agent sends heartbeats.
@@ -82,7 +84,7 @@ struct NodeSymptoms {
         let symptomsOfKnownNodes = state.nodes.values.flatMap { node -> [Symptom] in
             let possibleSymptoms = [
                 symptomOfOverruledReports(of: node), symptomOfUnrecordedGroups(of: node),
-                symptomOfSilence(of: node),
+                symptomOfSilence(of: node) ?? symptomOfInstability(of: node),
                 symptomOfEmptyDisk(of: node),
                 symptomOfAgentOnOtherDisk(of: node), symptomOfRefusedRejoin(of: node),
                 symptomOfIdentityConflict(of: node),
@@ -119,6 +121,16 @@ struct NodeSymptoms {
             examined.severity(ofOutageOf: [node]),
             since: isRecorded ? nodeState.startOfOutage : nodeState.lastHeard(examined.evidence)
         ).asking(for: [.startAgent(node)])
+    }
+
+    private func symptomOfInstability(of nodeState: NodeState) -> Symptom? {
+        let node = nodeState.identity.node
+        guard let end = nodeState.flaps.endOfFlapping(after: examined.now),
+            state.groups(of: node).contains(where: { state.isVoter(node, in: $0) })
+        else { return nil }
+        return Symptom(
+            .voterUnstable, of: node, .unstable(until: end), examined.severity(ofOutageOf: [node]),
+            since: nodeState.flaps.since)
     }
 
     /// Whether the agent has long been silent, while no manager has recorded that. If half of the members are
