@@ -1,5 +1,6 @@
 import MusterAllocator
 import MusterCore
+import MusterFindings
 import MusterFleet
 import MusterManager
 import MusterModel
@@ -16,10 +17,11 @@ extension World {
         return all.max { $0.newest?.appended ?? .zero < $1.newest?.appended ?? .zero } ?? Evidence()
     }
 
-    /// The problems that `muster status` prints, without its notices.
+    /// The problems that `muster status` prints, without its notices. An unstable voter excuses nothing in a
+    /// judge, and only time helps it.
     var problems: [Problem] {
         ClusterProblems(of: state, heard, now: logNow, isAlone: true).problems
-            .filter { $0.weight == .trouble }
+            .filter { $0.weight == .trouble && $0.symptom.code != .voterUnstable }
     }
 
     /// Matters that wait only for each other, or for something that nobody works on.
