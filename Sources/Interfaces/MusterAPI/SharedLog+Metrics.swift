@@ -60,7 +60,7 @@ extension SharedLog {
         let now = Timestamp(milliseconds: SystemClock.wallMilliseconds())
         guard let reader = try? log(for: .read) else { return }
         if let live = try? await LiveManagers.find(in: reader, now: now),
-            !live.managers.isEmpty || live.hasCheckpoint || live.isMissing
+            !live.managers.isEmpty || live.hasCheckpoint || live.lastReport != nil
         {
             page.add(
                 "muster_managers", .gauge, "Managers that report to the log.",

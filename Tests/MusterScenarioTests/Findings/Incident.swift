@@ -39,6 +39,7 @@ enum Incident {
                 fault: ["away; silence n3; contact n3; wait 40s"], says: "start a manager",
                 remedy: ["takeover; return n3"])
         case .clockBehind: clockSetBack
+        case .inputsRejected: malformedEvent
         case .decisionTooLarge: oversizedJoin
         case .logSettings:
             .log(
@@ -255,6 +256,17 @@ enum Incident {
                 _ = try await scene.log.append(NewRecord(record, 0))
                 try await scene.play(["wait 4s"])
             }, says: "Stop it", remedy: { try await $0.play(["wait 30s"]) })
+    }
+
+    private static var malformedEvent: Incident {
+        .log(
+            fault: { scene in
+                let record = QuarantineRecord(
+                    JSONReadError(sentence: "the node is missing"),
+                    at: Position(TopicPartition(.events, 0), .zero), key: Array("orders".utf8),
+                    headers: [], value: [], sha256: .zero)
+                _ = try await scene.log.append(NewRecord(record.outgoing(), 0))
+            }, says: "Correct the publisher", remedy: { try await $0.play(["wait 301s"]) })
     }
 
     private static var memberWithRaftGroup: Incident {

@@ -42,6 +42,9 @@ def check_is_named(tenant: Tenant, cause: str, summary: str, is_ready: bool) -> 
     tenant.until_said("manager", summary)
     wait_for("status names it", lambda: summary in answer(tenant, "status"))
     assert summary in answer(tenant, "doctor")
+    status = json.loads(tenant.run("status", "-o", "json", check=False).stdout)
+    # A quota only delays the records.
+    assert (status["isWell"], status["clusters"][0]["health"] == "well") == (cause == "quota",) * 2
 
 
 def test_three_stock_brokers_give_three_replicas_and_too_few_in_sync_are_named():

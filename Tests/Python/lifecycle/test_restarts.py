@@ -1,14 +1,16 @@
-"""A manager that is killed before its checkpoint leaves no false numbers, and the next one repeats nothing."""
+"""What `status` and the quarantine say after malformed inputs, and after a manager has ended."""
 import contextlib
 import json
+import re
 import sqlite3
 import subprocess
 import time
+import urllib.request
 
 import pytest
-from fixtures.patience import PATIENCE, wait_for
+from fixtures.patience import PATIENCE, free_ports, wait_for
 
-from lifecycle.orders import Orders
+from lifecycle.orders import Orders, finding, serve
 
 pytestmark = pytest.mark.step("member-lists", "quick")
 
@@ -50,6 +52,43 @@ def test_a_restart_quarantines_nothing_twice():
         append_malformed(orders, "events")
         after = wait_for("the second event is in quarantine", lambda: len(set(found := quarantined(orders))) == 2 and found)
         assert after[:-1] == before
+
+
+def test_a_cluster_is_not_well_while_its_events_are_rejected():
+    with Orders() as orders:
+        orders.join("n1")
+        append_malformed(orders, "events")
+        (rejected,) = wait_for("the event is in quarantine", lambda: quarantined(orders))
+        (found,) = status(orders)["findings"]
+        assert (found["code"], found["cluster"]) == ("inputsRejected", "orders")
+        assert rejected in found["actions"][0]["sentence"]
+        check_is_troubled(orders, "inputsRejected")
+
+
+def test_a_cluster_is_not_well_without_a_manager():
+    with Orders() as orders:
+        orders.join("n1")
+        orders.run("backup", f"{orders.folder}/backup")
+        orders.environment["MUSTER_LOG"] = f"sqlite:{orders.folder}/restored.db"
+        orders.run("restore", f"{orders.folder}/backup")
+        finding(orders, "noManager")
+        check_is_troubled(orders, "noManager")
+
+
+def check_is_troubled(orders: Orders, code: str) -> None:
+    """The console shows the answer of the API."""
+    (port,) = free_ports(1)
+    serve(orders, "--listen", f"127.0.0.1:{port}")
+
+    def page(path: str) -> str:
+        with urllib.request.urlopen(f"http://127.0.0.1:{port}/{path}", timeout=PATIENCE) as answer:
+            return answer.read().decode()
+
+    metrics = wait_for("the journal is read", lambda: "muster_cluster_health" in (text := page("metrics")) and text)
+    assert 'muster_cluster_health{cluster="orders"} 2' in metrics
+    assert re.search(f'muster_findings.*code="{code}",severity="problem"', metrics)
+    assert [each["health"] for each in json.loads(page("api/v1/status"))["clusters"]] == ["troubled"]
+    assert orders.run("status", check=False).returncode == 3
 
 
 def publish_many(orders: Orders, nodes: range) -> None:

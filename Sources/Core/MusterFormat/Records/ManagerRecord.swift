@@ -17,6 +17,8 @@ package struct ManagerRecord: Hashable, Sendable {
     package var warning = ""
     /// What is wrong with its work for Kubernetes; empty if nothing is.
     package var problem = ""
+    /// Why Kafka refuses some of its work; empty if it does not.
+    package var fault = ""
 
     package init(
         manager: Identifier, version: String, host: String, group: String, started: Timestamp,
@@ -83,5 +85,6 @@ extension ManagerRecord: WireObject {
         try field(
             "problem", &problem, default: "",
             "What is wrong with its work for Kubernetes.")
+        try field("fault", &fault, default: "", "Why Kafka refuses some of its work.")
     }
 }

@@ -23,7 +23,7 @@ package struct LiveManagers {
     private var workedUntil: [Int32: Timestamp] = [:]
 
     /// Whether no manager writes to the log: no manager runs, or the running managers cannot write.
-    package var isMissing: Bool { managers.isEmpty && !hasCheckpoint && lastReport != nil }
+    package var isMissing: Bool { managers.isEmpty && !hasCheckpoint }
 
     /// Managers write a checkpoint within seconds after an input.
     private static let checkpointAgeMax: Duration = .seconds(30)

@@ -133,16 +133,21 @@ struct LogChecks {
     private func ownership(isFull: Bool) async throws -> [Finding] {
         guard let count = try await log.journalPartitionCount() else { return [] }
         let live = try await LiveManagers.find(in: log, now: now)
-        if live.isMissing, let last = live.lastReport {
-            return [
-                missingManager(since: last, isFull)
-            ]
+        if live.isMissing, try await isManagerExpected(live) {
+            return [missingManager(since: live.lastReport, isFull)]
         }
         var found = Set(live.managers.map(\.record.warning)).subtracting([""]).sorted().map {
             Finding(aspect: .managers, weight: .warning, cause: $0)
         }
         found += Set(live.managers.map(\.record.problem)).subtracting([""]).sorted().map {
             Finding(aspect: .kubernetes, weight: .problem, cause: $0)
+        }
+        let faults = Dictionary(grouping: live.managers.map(\.record), by: \.fault)
+        for (fault, managers) in faults.sorted(by: { $0.key < $1.key }) where !fault.isEmpty {
+            found.append(
+                Finding(
+                    aspect: .brokers, weight: .problem, cause: fault,
+                    partitions: managers.flatMap(\.partitions).sorted()))
         }
         let unownedPartitions = live.unownedPartitions(of: count, since: now - Self.handOverMax)
         if !unownedPartitions.isEmpty, let group = live.managers.first?.record.group {
@@ -155,9 +160,18 @@ struct LogChecks {
         return found
     }
 
+    /// A new log needs no manager yet. A restored one has decisions without any report, and so has a log
+    /// in which compaction has removed the last report.
+    private func isManagerExpected(_ live: LiveManagers) async throws -> Bool {
+        if live.lastReport != nil { return true }
+        return try await log.ranges(of: [.journal]).values.contains { $0.upperBound.value > 1 }
+    }
+
     /// The log does not show whether a manager is stopped or cannot write, so the finding names both.
-    private func missingManager(since last: Timestamp, _ isFull: Bool) -> Finding {
-        let known = "no manager has reported since \(RFC3339.text(milliseconds: last.milliseconds))"
+    private func missingManager(since last: Timestamp?, _ isFull: Bool) -> Finding {
+        let known =
+            "no manager has reported"
+            + (last.map { " since \(RFC3339.text(milliseconds: $0.milliseconds))" } ?? "")
         if isFull {
             return Finding(
                 aspect: .managers, weight: .problem,

@@ -34,6 +34,12 @@ package struct LogJudgement: Sendable {
 
         package var sentence: String { ([cause] + steps).joined(separator: "; ") }
 
+        /// Whether it means that no manager writes what its clusters need.
+        package var stopsWork: Bool {
+            weight == .suspends
+                || weight == .problem && [.managers, .space, .brokers].contains(aspect)
+        }
+
         /// Whether the finding affects the clusters in a journal partition. Always true for nil.
         package func concerns(_ partition: Int32?) -> Bool {
             partition.flatMap { partitions?.contains($0) } ?? true

@@ -95,6 +95,7 @@ final class LogHealthMonitor: Sendable {
             // The manager knows that it runs, and has logged why it cannot write.
             case .problem where finding.aspect == .managers || finding.aspect == .kubernetes: break
             // Each manager logs its own faults.
+            case .problem where finding.aspect == .brokers: break
             case .warning where finding.aspect == .managers && !manager.log.faults.isEmpty: break
             case .problem: logger.error(finding.sentence)
             case .warning:

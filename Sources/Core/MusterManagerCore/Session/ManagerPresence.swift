@@ -44,6 +44,7 @@ final class ManagerPresence: Sendable {
         while !Task.isCancelled {
             var new = record.withLock { $0 }
             (new.problem, new.warning) = (problem(), warning())
+            addFaults(to: &new)
             if lastWritten.map({ $0.record != new || .now - $0.at >= Self.interval }) ?? true {
                 let isFirst = lastWritten == nil
                 await append(NewRecord(new.outgoing(), 0))
@@ -57,6 +58,19 @@ final class ManagerPresence: Sendable {
         }
         if let lastWritten {
             await append(NewRecord(ManagerRecord.outgoing(ended: lastWritten.record.manager), 0))
+        }
+    }
+
+    private func addFaults(to record: inout ManagerRecord) {
+        for fault in log.faults {
+            let sentence = "a manager reports that \(fault.sentence)"
+            switch fault.cause {
+            // Readers see too few replicas for themselves, and this record shows that the brokers answer.
+            case .replicas, .unreachable: break
+            case .quota, .renewal: record.warning += (record.warning.isEmpty ? "" : "; ") + sentence
+            case .login, .tls, .permission, .address, .recordSize:
+                record.fault += (record.fault.isEmpty ? "" : "; ") + sentence
+            }
         }
     }
 

@@ -136,11 +136,8 @@ package struct ManagerRun<Decoder: InputDecoder>: Sendable {
         let session = ManagerSession(
             of: setup, reader,
             ManagerPresence(log, identity, group: options.group, problem: options.problem) {
-                [log, passing = options.currentWarning] in
-                // Readers see too few replicas for themselves, and this record shows that the brokers answer.
-                let faults = log.faults.filter { ![.replicas, .unreachable].contains($0.cause) }.map
-                { "a manager reports that \($0.sentence)" }
-                return ([warning, passing()].compactMap { $0 } + faults).joined(separator: "; ")
+                [passing = options.currentWarning] in
+                [warning, passing()].compactMap { $0 }.joined(separator: "; ")
             },
             journalPartitionCount: Int32(clamping: projection.reader.header?.partitions ?? 1))
         request.observe { [shutdownRequested = session.shutdownRequested] _ in

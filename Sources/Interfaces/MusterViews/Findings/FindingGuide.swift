@@ -64,6 +64,13 @@ extension FindingCode {
                 action:
                     "Correct the clock of the machine with the log, or wait until it has caught "
                     + "up.")
+        case .inputsRejected:
+            FindingGuide(
+                meaning: "A manager has put inputs into quarantine within the last five minutes.",
+                risk: "these inputs have no effect, so the membership may be out of date",
+                action:
+                    "`muster quarantine list` shows the errors. Correct the publisher, and publish "
+                    + "the events again.")
         case .decisionTooLarge:
             FindingGuide(
                 meaning: "A decision does not fit into one record of the journal.",

@@ -71,10 +71,14 @@ extension LogJudgement.Finding {
             row(.journal, .suspending, "partitions without a manager", "a manager for each")
         case .managers where weight == .warning:
             row(.journal, .advice, "a warning of a manager", "none")
+        // The topics of a restored log are checked before its first manager starts.
+        case .managers where since == nil: nil
         case .managers: row(.journal, .advice, "no manager", "a manager")
         case .space: row(.journal, .suspending, "a full disk", "free space")
         case .brokers where weight == .warning:
             row(.journal, .advice, "delayed requests", "a higher quota")
+        case .brokers where weight == .problem:
+            row(.journal, .advice, "a manager that Kafka refuses", "none")
         case .brokers: row(.journal, .suspending, "too few replicas in sync", "min.insync.replicas")
         case .rights:
             row(.journal, .advice, "records that this user may not see", "the permission Read")

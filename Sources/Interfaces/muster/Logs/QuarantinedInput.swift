@@ -35,14 +35,22 @@ struct QuarantinedInput: ResultObject {
 extension QuarantinedInput {
     /// The inputs in quarantine, oldest first.
     ///
-    /// - Parameter since: nil: all.
-    static func all(in log: any EventLog, since: Timestamp? = nil) async throws
+    /// - Parameters:
+    ///   - since: nil: all.
+    ///   - newest: how many of each partition at most.
+    static func all(in log: any EventLog, since: Timestamp? = nil, newest: UInt64 = .max)
+        async throws
         -> [QuarantinedInput]
     {
         var found: [QuarantinedInput] = []
         let json = JSONReader()
-        for partition in try await log.partitions(of: .quarantine) {
-            try await log.read(TopicPartition(.quarantine, partition), since: since) { record in
+        for (place, kept) in try await log.ranges(of: [.quarantine]) where !kept.isEmpty {
+            guard let first = try await log.offset(of: place, since: since ?? .zero) else {
+                continue
+            }
+            let end = kept.upperBound
+            let start = max(first, Offset(end.value - min(end.value, newest)))
+            try await log.read(place, in: min(start, end)..<end) { record in
                 guard record.appended >= since ?? .zero,
                     let read = QuarantineRecord(stored: record.value, json)
                 else { return }
@@ -70,22 +78,38 @@ extension QuarantinedInput {
             $0.isOf(node, in: cluster, json) && reasons.insert($0.record.reason).inserted
         }
         return newest.prefix(3).map { input in
-            let place = input.record.pointer.map { $0.isEmpty ? "" : "at \($0): " } ?? ""
-            return PublisherMistake(
-                "unreadable", "\(place)\(input.record.reason) (\(Messages.moment(input.appended)))",
+            PublisherMistake(
+                "unreadable", "\(input.mistake) (\(Messages.moment(input.appended)))",
                 "it has no effect; `muster quarantine show \(input.id)` shows it")
         }
     }
 
+    /// The error with its place.
+    var mistake: String {
+        (record.pointer.map { $0.isEmpty ? "" : "at \($0): " } ?? "") + record.reason
+    }
+
+    /// The cluster that its data names, or else its key; nil if neither does.
+    func cluster(_ json: JSONReader) -> ClusterID? {
+        let name =
+            field("cluster", json) ?? record.key.flatMap { String(validating: $0, as: UTF8.self) }
+        return name.flatMap { try? ClusterID($0) }
+    }
+
     /// Whether its data names that node, and no other cluster.
     private func isOf(_ node: NodeID, in cluster: ClusterID?, _ json: JSONReader) -> Bool {
-        let isOwn = try? json.read(record.value ?? [], .input) { root throws(JSONReadError) in
+        let named = field("cluster", json)
+        return field("node", json) == node.text
+            && (cluster == nil || named == nil || named == cluster?.text)
+    }
+
+    /// A text in its data; nil if that cannot be read.
+    private func field(_ name: StaticString, _ json: JSONReader) -> String? {
+        // Many inputs are here because they are no JSON.
+        try? json.read(record.value ?? [], .input) { root throws(JSONReadError) in
             var event = try root.object()
             var data = try (event.member("data") ?? root).object()
-            let named = try data.member("cluster")?.string()
-            return try data.member("node")?.string() == node.text
-                && (cluster == nil || named == nil || named == cluster?.text)
+            return try data.member(name)?.string()
         }
-        return isOwn ?? false
     }
 }

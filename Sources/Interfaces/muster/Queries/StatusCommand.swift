@@ -46,11 +46,16 @@ enum StatusCommand {
             let strays = try await StrayHeartbeats(
                 query, states, backlog, named: named, only: partition
             ).problems()
-            if let named, isNew, agents.isEmpty, strays.isEmpty { throw Query.unknown(named) }
+            let rejected = try await RejectedInputs.problems(query, named: named)
+            if let named, isNew, agents.isEmpty, strays.isEmpty,
+                !rejected.contains(where: { $0.cluster == named })
+            {
+                throw Query.unknown(named)
+            }
             let judgement = try await LogJudgement(
                 of: query.log, query.projection, now: query.asked)
             var found = try await problems(query, states, backlog, agents)
-            found.problems += strays
+            found.problems += strays + rejected
             // A log without clusters needs no manager yet.
             let ofLog = judgement.findings.filter {
                 !states.isEmpty || $0.aspect != .managers || $0.weight == .warning
@@ -138,10 +143,10 @@ private struct Status: ResultObject {
         return views.map { view in
             let state = view.state
             let partition = query.projection.reader.partition(of: state.id)
-            let suspensions = judgement.suspensions.filter { $0.concerns(partition) }
+            let ofLog = judgement.findings.filter { $0.stopsWork && $0.concerns(partition) }
                 .map { Problem($0, seenFrom: partition) }
             return ClusterHealth(
-                view, problems: (problems[state.id] ?? []) + suspensions,
+                view, problems: (problems[state.id] ?? []) + ofLog,
                 isUnknown: unknown.contains(state.id))
         }
     }

@@ -5,7 +5,7 @@
 package enum FindingCode: String, CaseIterable, Sendable {
     // Muster's own log and managers
     case journalDamaged, inputsLost, logFull, kafkaFault, clockBehind, noManager, decisionsLate
-    case decisionTooLarge, logSettings, managerWarning
+    case inputsRejected, decisionTooLarge, logSettings, managerWarning
     // What operators have asked for
     case held, drained, paused, approvalWaits, listSuspended
     // The identity and the data of a node
@@ -60,7 +60,8 @@ package enum FindingCode: String, CaseIterable, Sendable {
             .fault
         case .removalsSuspended, .removalBlocked, .changeStuck, .nodeAvoided, .diskStaysFull:
             .blockedWork
-        case .decisionTooLarge, .logSettings, .managerWarning, .paused, .approvalWaits,
+        case .inputsRejected, .decisionTooLarge, .logSettings, .managerWarning, .paused,
+            .approvalWaits,
             .tooFewVoters, .fragileGroup, .weakerProof, .nodeWarning, .nodeOutside, .noServer,
             .listSuspended, .drained, .nodeUnannounced, .dataUnconfirmed, .noReadyMember:
             .independent
