@@ -20,6 +20,7 @@ package struct KnownQuarantine: Sendable {
         }
     }
 
+    /// Whether the input with this position and value is there.
     package func contains(_ position: Position, value: [UInt8]?) -> Bool {
         hashes[position].map { $0 == SHA256.hash(of: value ?? []) } ?? false
     }
