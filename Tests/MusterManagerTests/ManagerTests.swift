@@ -52,6 +52,32 @@ import Testing
     }
 
     @Test(.timeLimit(.minutes(30)))
+    func `a restart quarantines no heartbeat again`() async throws {
+        let store = MemoryStore(clock: { Timestamp(milliseconds: SystemClock.wallMilliseconds()) })
+        let log = MemoryLog(store)
+        try await JournalCreator(log: log, partitions: 1).createIfMissing()
+        var found: [UInt64] = []
+        for offset: UInt64 in 0..<2 {
+            _ = try await log.append(
+                NewRecord(TopicPartition(.heartbeats, 0), key: nil, value: Array("{".utf8)))
+            let manager = Manager(
+                log: MemoryLog(store), options: ManagerOptions(), logger: Logger(level: .error))
+            let running = Task { try await manager.run() }
+            try await eventually("heartbeat \(offset) is in quarantine") {
+                found = []
+                try await log.read(TopicPartition(.quarantine, 0)) { record in
+                    let input = try #require(QuarantineRecord(stored: record.value, JSONReader()))
+                    found.append(input.position.offset.value)
+                }
+                return found.contains(offset)
+            }
+            running.cancel()
+            try await running.value
+        }
+        #expect(found == [0, 1])
+    }
+
+    @Test(.timeLimit(.minutes(30)))
     func `partitions that are added to an input topic are read`() async throws {
         let log = GrowingLog(Self.memoryLog())
         try await log.base.createTopics([

@@ -24,13 +24,12 @@ def restart_without_checkpoints(orders: Orders) -> subprocess.Popen[bytes]:
     return manager
 
 
-def append_malformed(orders: Orders, topic: str) -> None:
-    """Copies the newest record of a topic, with a value that `publish` would refuse."""
-    files = [orders.folder / "muster.db", orders.folder / "muster.db-heartbeats"]
-    with contextlib.closing(sqlite3.connect(files[topic == "heartbeats"], timeout=PATIENCE)) as base, base:
+def append_malformed(orders: Orders) -> None:
+    """Copies the newest event, with a value that `publish` would refuse."""
+    with contextlib.closing(sqlite3.connect(orders.folder / "muster.db", timeout=PATIENCE)) as base, base:
         base.execute("""INSERT INTO records (topic, partition, offset, time, key, headers, value)
                         SELECT topic, partition, offset + 1, ?, key, headers, '{"cluster":"orders","node":7}' FROM records
-                        WHERE topic = ? AND key = 'orders' ORDER BY offset DESC LIMIT 1""", (int(time.time() * 1000), topic))
+                        WHERE topic = 'events' ORDER BY offset DESC LIMIT 1""", (int(time.time() * 1000),))
 
 
 def quarantined(orders: Orders) -> list[str]:
@@ -45,11 +44,11 @@ def test_a_restart_quarantines_nothing_twice():
     with Orders() as orders:
         orders.join("n1")
         manager = restart_without_checkpoints(orders)
-        append_malformed(orders, "events")
+        append_malformed(orders)
         before = wait_for("the event is in quarantine", lambda: quarantined(orders))
         manager.kill()
         orders.start("third", [orders.program, "manager"])
-        append_malformed(orders, "events")
+        append_malformed(orders)
         after = wait_for("the second event is in quarantine", lambda: len(set(found := quarantined(orders))) == 2 and found)
         assert after[:-1] == before
 
@@ -57,7 +56,7 @@ def test_a_restart_quarantines_nothing_twice():
 def test_a_cluster_is_not_well_while_its_events_are_rejected():
     with Orders() as orders:
         orders.join("n1")
-        append_malformed(orders, "events")
+        append_malformed(orders)
         (rejected,) = wait_for("the event is in quarantine", lambda: quarantined(orders))
         (found,) = status(orders)["findings"]
         assert (found["code"], found["cluster"]) == ("inputsRejected", "orders")
@@ -103,7 +102,7 @@ def test_only_unprocessed_inputs_count_as_waiting():
         manager = restart_without_checkpoints(orders)
         publish_many(orders, range(2000))
         orders.wait("orders", "node/m1999=member")
-        append_malformed(orders, "events")
+        append_malformed(orders)
         wait_for("the event is in quarantine", lambda: quarantined(orders))
         manager.kill()
         manager.wait(PATIENCE)
