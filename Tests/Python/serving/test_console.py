@@ -213,7 +213,7 @@ class StoryTests(PageCase):
             self.assertTrue(times)
             for text in times:
                 self.assertRegex(text, r"^(\d{4}-\d\d-\d\d )?\d\d:\d\d:\d\d UTC$")
-        self.muster("release", "n2")
+        self.muster("release", "n2", "--as", "ann")
 
     def name_who_remains(self, page: Browser) -> None:
         """The voters after a change have names, whatever the change is."""
