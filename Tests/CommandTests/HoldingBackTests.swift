@@ -110,7 +110,10 @@ struct HoldingBackTests {
         try await scene.muster("resume")
         let story = Chapter(try await scene.muster("why", "n4", "--all").out)
         let paused = try story.decision("event automation is paused")
-        #expect(paused.first == "request lia requests: pause automation for LENGTH (requests/P/N)")
+        #expect(
+            paused.first
+                == "request lia requests: pause automation for LENGTH (requests/P/N); source /muster/cli/lia (claimed, not proved)"
+        )
     }
 
     /// Checks that the floor holds the removal back after its deadline.

@@ -211,7 +211,8 @@ struct JoinStoryTests {
             ], "\(refused)")
         #expect(
             try story.decision("fact n4 carried out").first
-                == "fact n4 carried out command COMMAND (events/P/N)")
+                == "fact n4 carried out command COMMAND (events/P/N); source /test (claimed, not proved)"
+        )
         #expect(
             try story.decision("command addMember").suffix(3) == [
                 "command addMember n4 as learner in g1, by n1 (COMMAND)",
@@ -221,7 +222,9 @@ struct JoinStoryTests {
             ])
         let request = try story.decision("event the join of n4 starts")
         #expect(
-            request.first == "request lia requests: add n4 as voter (requests/P/N)", "\(request)")
+            request.first
+                == "request lia requests: add n4 as voter (requests/P/N); source /muster/cli/lia (claimed, not proved)",
+            "\(request)")
         #expect(
             try story.decision("event n4 in g1: the change waits").suffix(2) == [
                 "event n4 in g1: the change waits: n4 has not kept up with g1 for long enough "

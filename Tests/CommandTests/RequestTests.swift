@@ -211,7 +211,10 @@ struct RequestTests {
             let why = try await scene.muster("why", "n3", "--all").out
             let sentence = "without n3, g1 has 2 voters, but it must keep 3"
             let block = try Chapter(why).decision("event request ID was refused")
-            #expect(block.first == "request lia requests: remove n3 (requests/P/N)", "\(block)")
+            #expect(
+                block.first
+                    == "request lia requests: remove n3 (requests/P/N); source /muster/cli/lia (claimed, not proved)",
+                "\(block)")
             #expect(block.contains("evidence n3 was last heard LENGTH before"), "\(block)")
             #expect(
                 block.suffix(3) == [
