@@ -39,6 +39,8 @@ extension ListDecision: ManagedDecision {
         events.compactMap { event in
             switch event {
             case .node(let node, .added): (node, nil)
+            // The decision does not say whether silence or a `nodeDown` has made the node down.
+            case .node(let node, .removed(_, .silence)): (node, "down")
             case .node(let node, .removed(_, let why)): (node, why.rawValue)
             case .node, .list, .request: nil
             }

@@ -67,6 +67,9 @@ struct SourcePeriod {
 
     /// Prints the period on standard error.
     func say(_ call: Invocation) {
+        if kind == .export, end == .zero {
+            return call.output.note("the export covers no time: none of its decisions counts")
+        }
         let end = Messages.moment(end)
         if let shortfall {
             return call.output.note("the log covers the time only until \(end): \(shortfall)")

@@ -55,7 +55,10 @@ extension World {
         settings.snapshotEvery = options.snapshotEvery
         settings.checkpointInterval = options.checkpointInterval
         settings.allowsShortRemovalDelay = true
-        settings.forwardingSecret = UInt64(index) << 32 | epoch
+        // Forwarding adds many steps to a schedule, so only worlds with misplaced inputs have it.
+        if !options.rough.elsewhere.isEmpty {
+            settings.forwardingSecret = UInt64(index) << 32 | epoch
+        }
         let loop = ManagerLoop(
             settings: settings, reader: projection.reader, checkpoints: projection.checkpoints,
             newest: projection.newest, now: clock(ofManager: index))
