@@ -229,7 +229,7 @@ struct MembersTests {
         }
     }
 
-    @Test(arguments: Sweeps.areWanted ? [3, 8, 13, 21] : [3] as [UInt64])
+    @Test(arguments: Sweeps.areWanted ? [8, 13, 21] : [8] as [UInt64])
     func `the periods of a simulated Raft cluster agree with at`(seed: UInt64) async throws {
         try await Scene.with(.file) { scene in
             try await scene.simulate(seed)

@@ -102,6 +102,7 @@ class ListTests(PageCase):
         orders.publish("node-down", "n1")
         told = {"n1": "ready failed", "n2": "joining ready withheld ready", "n3": "joining ready"}
         self.until_bars(**told)
+        page.shows("no: down")
         rows = page.run("[...document.querySelectorAll('table.list tbody tr')].map(row => [...row.cells].slice(0, 4).map(cell => cell.innerText.trim()))")
         self.assertEqual(rows, [["n2", "yes", "127.0.0.2:8080", "rack=a"], ["n3", "yes", "127.0.0.3:8080", f"rack={STRANGER}"],
                                 ["n1", "no: down", "127.0.0.1:8080", "rack=a"]])
