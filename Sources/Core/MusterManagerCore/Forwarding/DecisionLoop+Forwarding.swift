@@ -11,6 +11,7 @@ extension DecisionLoop {
     /// Serves the subscription in a probe that is new in an own partition.
     mutating func answerProbe(_ batch: RecordBatch, _ index: Int) {
         let source = reader.journalPartition(of: batch.partition)
+        // Anybody may have written it. One that cannot be read asks for nothing.
         guard let ownership = owned[source], ownership.journalEnd != nil,
             let value = batch[index].value,
             let subscription = (try? json.read(value, .input, ProbeRecord.init(reading:)))?
@@ -36,8 +37,9 @@ extension DecisionLoop {
     }
 
     /// Takes the records in an answer as if they were read from their partitions.
-    mutating func readForwarded(_ value: UnsafeRawBufferPointer?) {
-        guard let value, let secret = subscriber.subscription?.secret,
+    mutating func readForwarded(_ batch: RecordBatch, _ index: Int) {
+        // An answer that cannot be read counts as lost.
+        guard let value = batch[index].value, let secret = subscriber.subscription?.secret,
             let answer = try? json.read(value, .input, ForwardedRecords.init(reading:)),
             answer.secret == secret, let first = answer.stretches.first
         else { return }
@@ -55,9 +57,9 @@ extension DecisionLoop {
                     position: Position(stretch.partition, $0.offset), appended: $0.appended,
                     key: $0.key, headers: $0.headers, value: $0.value)
             }
-            let batch = RecordBatch.copying(
+            let copies = RecordBatch.copying(
                 records, of: stretch.partition, start: stretch.start, next: stretch.next)
-            withExtendedLifetime(batch) { read(batch) }
+            withExtendedLifetime(copies) { read(copies) }
         }
     }
 

@@ -86,6 +86,7 @@ package struct Forwarder: Sendable {
         }
     }
 
+    /// Appends an answer for each feed with new copies, and ends the feeds that were not renewed.
     package mutating func sendWhatIsDue(now: Duration, _ effects: inout LoopEffectBuffer) {
         feeds.removeAll { now - $0.renewed > Self.lifetime }
         for index in feeds.indices where feeds[index].isDue { send(index, &effects) }

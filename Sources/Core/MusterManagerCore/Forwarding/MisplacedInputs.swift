@@ -8,6 +8,7 @@ package import MusterValues
 /// Example: offset 7 of `events/0` is about a cluster of partition 1. The checkpoint of 0 stays at 7. When the
 /// checkpoint of 1 has the receipt 8 for `events/0`, the next one of 0 moves on.
 package struct MisplacedInputs: Sendable {
+    /// An offset for each input partition.
     package typealias Offsets = SortedMap<TopicPartition, Offset>
 
     /// For each input partition of others, up to where a receipt may be awaited.

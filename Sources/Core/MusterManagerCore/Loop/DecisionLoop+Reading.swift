@@ -70,7 +70,7 @@ extension DecisionLoop {
             }
             if batch.isForwarding(at: index) {
                 // Only an own partition has answers for this manager, so no answer contains another.
-                if isLive, owned[holder] != nil { readForwarded(record.value) }
+                if isLive, owned[holder] != nil { readForwarded(batch, index) }
                 continue
             }
             // The first new record of a batch has the largest lag.

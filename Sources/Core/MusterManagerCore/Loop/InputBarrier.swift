@@ -13,6 +13,7 @@ package import MusterValues
 /// Example: the removal of a silent node is due, and an operator's `cancel` is hidden at offset 12.
 /// The log answers with the end 13, so the removal waits until the `cancel` is read.
 package struct InputBarrier: Sendable {
+    /// An offset for each input partition.
     package typealias Offsets = SortedMap<TopicPartition, Offset>
 
     /// The ends of the own facts and requests that reading has not reached yet. Each evaluation waits for them.

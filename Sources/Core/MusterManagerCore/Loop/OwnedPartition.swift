@@ -82,6 +82,7 @@ package struct OwnedPartition: Sendable {
         }
     }
 
+    /// Sets the position in each partition of facts and requests.
     package mutating func beginReading(_ beginning: TakeoverOffsets) {
         (journalEnd, quarantined) = (beginning.journalEnd, beginning.quarantined)
         for (input, kept) in beginning.kept where input.topic != .heartbeats {

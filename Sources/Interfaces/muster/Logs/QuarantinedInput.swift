@@ -93,6 +93,7 @@ extension QuarantinedInput {
     func cluster(_ json: JSONReader) -> ClusterID? {
         let name =
             field("cluster", json) ?? record.key.flatMap { String(validating: $0, as: UTF8.self) }
+        // The input may be in quarantine for that very name.
         return name.flatMap { try? ClusterID($0) }
     }
 
