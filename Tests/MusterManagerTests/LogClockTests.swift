@@ -56,4 +56,13 @@ import Testing
         clock.note(noon + .milliseconds(-60_000), isLive: true, now: .seconds(6))
         #expect(clock.time(.seconds(7)) == noon + .seconds(-59))
     }
+
+    @Test func `a heartbeat that is read late does not date later inputs back`() {
+        var clock = LogClock()
+        clock.note(Timestamp(milliseconds: 100_000), isLive: true, now: .seconds(100))
+        clock.note(Timestamp(milliseconds: 100_990), isLive: true, now: .seconds(101))
+        clock.note(Timestamp(milliseconds: 135_000), isLive: true, now: .seconds(150))
+        let appended = Timestamp(milliseconds: 165_000)
+        #expect(clock.moment(of: appended, after: .zero, now: .seconds(165)) == appended)
+    }
 }

@@ -26,6 +26,7 @@ package struct LogClock: Sendable {
 
     /// A difference of more than this from the estimate is a jump.
     package static let leapMin: Duration = .seconds(10)
+    private static let largeStep: Duration = .seconds(1)
     /// How long heartbeats that have stopped still count more than records of managers.
     private static let basisMax: Duration = .seconds(60)
 
@@ -49,9 +50,12 @@ package struct LogClock: Sendable {
             if isOutvoted(source, now) { return }
             basis = (source, now)
         }
-        if let estimate = time(now), moment < estimate, estimate >= earlierEstimate(now) ?? estimate
-        {
-            beforeStepBack = (estimate, now)
+        if let estimate = time(now), moment < estimate {
+            let highest = max(estimate, earlierEstimate(now) ?? estimate)
+            // Each record is read a little late, so only a large step may prolong an earlier estimate.
+            if highest == estimate || estimate - moment > Self.largeStep {
+                beforeStepBack = (highest, now)
+            }
         }
         appended = moment
         read = now
