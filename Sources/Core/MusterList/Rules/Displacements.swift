@@ -34,11 +34,11 @@ enum Displacements {
         displace(earlier, by: draft.name, &draft)
     }
 
-    /// The list knows only one rival. The earlier one may still answer in the place of the holder.
-    static func keepClaimOfRival(followedBy next: Rival, _ draft: inout NodeDraft) {
+    /// The list forgets a rival when it ends or another one follows. It may still answer in the place of the holder.
+    static func keepClaimOfRival(followedBy next: Rival?, _ draft: inout NodeDraft) {
         let node = draft.node
         guard let earlier = node.rival, node.displacement == nil,
-            node.mayBeReplaced(by: earlier), !node.mayBeReplaced(by: next)
+            node.mayBeReplaced(by: earlier), next.map(node.mayBeReplaced) != true
         else { return }
         displace(by: node.name, from: .address, lastRan: earlier.place.time, &draft)
     }

@@ -13,7 +13,7 @@ enum Lifecycle {
         if !draft.list.isConfigured { draft.record(.list(.configured(draft.policy))) }
         let known = draft.list.nodes[event.node]
         if let known, Rivals.isEnd(event, at: place, ofRivalOf: known) {
-            return draft.record(.node(event.node, .standing(.rivalGone)))
+            return draft.decide(about: known) { Rivals.forget(&$0) }
         }
         if let why = EventOrder(event, at: place, draft.list).reasonToIgnore(known) {
             return draft.record(.node(event.node, .ignored(event.kind, why: why)))

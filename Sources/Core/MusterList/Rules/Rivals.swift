@@ -33,6 +33,11 @@ enum Rivals {
         if wasSource && !draft.node.isSource { draft.cancelCopiesFromNode(.sourceRestarted) }
     }
 
+    static func forget(_ draft: inout NodeDraft) {
+        Displacements.keepClaimOfRival(followedBy: nil, &draft)
+        draft.record(.rivalGone)
+    }
+
     /// Whether the event says that the rival of the node stops.
     static func isEnd(_ event: LifecycleEvent, at place: LogPlace, ofRivalOf holder: ListedNode)
         -> Bool
@@ -54,7 +59,7 @@ enum Rivals {
         }
         let end = max(heard, evidence.gap?.to ?? .zero) + policy.lease * DefaultTimes.downLeases
         if draft.whole.hasProvedSilence(until: end, lease: policy.lease) {
-            return draft.record(.rivalGone)
+            return forget(&draft)
         }
         if rival.isRefused || isGone(holder) { return }
         // The last heartbeat of a process can follow the `nodeUp` of its successor, whichever of the two that is.

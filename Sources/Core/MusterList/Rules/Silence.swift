@@ -31,7 +31,7 @@ enum Silence {
             draft.record(.fellSilent(lastHeard: heard))
             scheduleRemoval(&draft)
         case .suspect where isHeardAgain(at: heard, draft), .down where heard > node.livenessSince:
-            if isTrailingHeartbeat(at: heard, draft) { return }
+            if isTrailingHeartbeat(at: heard, draft) { return restartDelay(ifRanAt: heard, &draft) }
             draft.record(.returned)
             if node.removal != nil { draft.record(.removalCancelled(why: .heard)) }
             // A heartbeat that a manager reads late still shows that the node was not down.
@@ -115,6 +115,16 @@ enum Silence {
         let times = reports.map(\.place.time) + (node.isSaidToBeDown ? [node.livenessSince] : [])
         guard node.liveness == .down, let since = times.max() else { return false }
         return heard - since < node.heartbeatInterval(under: draft.policy)
+    }
+
+    /// A manager that is behind may read a second `nodeDown` before the heartbeats that refute the first.
+    private static func restartDelay(ifRanAt heard: Timestamp, _ draft: inout NodeDraft) {
+        guard let removal = draft.node.removal,
+            heard - removal.since >= draft.node.heartbeatInterval(under: draft.policy),
+            let event = draft.whole.restartOfDelay(of: draft.node, because: .evidence)
+        else { return }
+        draft.withdrawProposals()
+        draft.record(event)
     }
 
     private static func scheduleRemoval(_ draft: inout NodeDraft) {
