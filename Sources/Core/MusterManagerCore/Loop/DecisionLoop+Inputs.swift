@@ -8,8 +8,9 @@ internal import MusterValues
 extension DecisionLoop {
     /// - Parameter decoded: nil if the driver has left that to the loop.
     mutating func readInputs(_ batch: RecordBatch, _ decoded: DecodedInputs<Decoder>?) {
-        // While reading is paused, the records are left in the log.
-        guard !isStopping, !isReadingPaused else { return }
+        // While reading is paused, the records are left in the log. An empty stretch has to count, or the next
+        // one would not join on, and a busy manager would read the partitions of all others.
+        guard !isStopping, !isReadingPaused || batch.count == 0 else { return }
         let (place, holder) = (batch.partition, reader.journalPartition(of: batch.partition))
         // A late batch of an earlier `read` can start after a worker's position. Taking it would skip records.
         var starts = SortedMap<Int32, Offset>()
