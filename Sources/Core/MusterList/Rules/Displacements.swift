@@ -5,25 +5,33 @@ import MusterValues
 /// The one that starts has it, because the other one is probably dead. A heartbeat of the other one refutes
 /// that. If both run, the older one keeps it, so the list does not flap between them.
 enum Displacements {
-    /// Displaces all others that have the address or the disk of the node, or the node itself if one of
-    /// them has started there since it was last heard.
+    /// Displaces all others that have the address or the disk of the node.
+    static func claim(_ draft: inout NodeDraft) {
+        displace(holders(ofPlaceOf: draft.node.profile.mark, beside: draft), by: draft.name, &draft)
+    }
+
+    /// A rival has got its name. It is displaced itself if another node has started in its place since it was last heard.
     ///
     /// - Parameter before: the node with its earlier process. The list may know of such a start only by that.
-    static func claim(lastHeard: Timestamp, after before: ListedNode, _ draft: inout NodeDraft) {
-        let mark = draft.node.profile.mark
-        let holders = holders(ofPlaceOf: mark, beside: draft)
-        var starts = holders.map { Displacement(by: $0.name, from: $1, since: $0.announced) }
-        if let earlier = before.displacement, earlier.by != draft.name,
+    static func claim(
+        afterWaiting lastHeard: Timestamp, for before: ListedNode, _ draft: inout NodeDraft
+    ) {
+        let (name, mark) = (draft.name, draft.node.profile.mark)
+        // A node that the rival has displaced was there first, even if both have started in one millisecond.
+        var starts = holders(ofPlaceOf: mark, beside: draft)
+            .filter { other, _ in other.displacement?.by != name }
+            .map { Displacement(by: $0.name, from: $1, since: $0.announced) }
+        if let earlier = before.displacement, earlier.by != name,
             earlier.from == .address
                 ? mark.address == before.profile.mark.address
                 : mark.store == before.profile.mark.store
         {
             starts.append(earlier)
         }
-        if lastHeard < draft.now, let later = starts.first(where: { $0.since >= lastHeard }) {
-            return displace(by: later.by, from: later.from, lastRan: lastHeard, &draft)
+        guard let later = starts.first(where: { $0.since >= lastHeard }) else {
+            return claim(&draft)
         }
-        displace(holders, by: draft.name, &draft)
+        displace(by: later.by, from: later.from, lastRan: lastHeard, &draft)
     }
 
     /// A rival has to wait for its name, but it already answers at its address, and uses its disk.
@@ -55,7 +63,7 @@ enum Displacements {
         }
         if hasSenior { return }
         draft.record(.reinstated)
-        displace(holders(ofPlaceOf: node.profile.mark, beside: draft), by: draft.name, &draft)
+        claim(&draft)
     }
 
     private static func displace(

@@ -55,7 +55,7 @@ enum Rivals {
         if isGone(holder) || policy.liveness == .events, mayTakeOver(rival, heard, &draft) {
             let order = EventOrder(rival.nodeUp, at: rival.place, draft.list)
             let statements = order.laterStatements(afterWaitingFor: holder.profile.mark)
-            return Starts.begin(rival.nodeUp, lastHeard: heard, followedBy: statements, &draft)
+            return Starts.begin(rival.nodeUp, rivalHeard: heard, followedBy: statements, &draft)
         }
         let end = max(heard, evidence.gap?.to ?? .zero) + policy.lease * DefaultTimes.downLeases
         if draft.whole.hasProvedSilence(until: end, lease: policy.lease) {

@@ -17,14 +17,15 @@ enum Starts {
         }
         let order = EventOrder(event, at: place, draft.list)
         let statements = order.laterStatements(afterWaitingFor: nil)
-        begin(event, lastHeard: draft.now, followedBy: statements, &draft)
+        begin(event, rivalHeard: nil, followedBy: statements, &draft)
     }
 
     /// Makes the announced process the node.
     ///
-    /// - Parameter lastHeard: when it was last known to run. A rival may have died while it has waited.
+    /// - Parameter rivalHeard: when it was last known to run, if it has waited as a rival. It may have died since.
     static func begin(
-        _ event: LifecycleEvent, lastHeard: Timestamp, followedBy statements: [LifecycleEvent.Kind],
+        _ event: LifecycleEvent, rivalHeard: Timestamp?,
+        followedBy statements: [LifecycleEvent.Kind],
         _ draft: inout NodeDraft
     ) {
         let before = draft.node
@@ -34,7 +35,11 @@ enum Starts {
         draft.endJoin(.targetRestarted, .ended(draft.name, .nodeRestarted))
         DataTrust.noteStart(event, of: before, &draft)
         draft.cancelCopiesFromNode(.sourceRestarted)
-        Displacements.claim(lastHeard: lastHeard, after: before, &draft)
+        if let rivalHeard {
+            Displacements.claim(afterWaiting: rivalHeard, for: before, &draft)
+        } else {
+            Displacements.claim(&draft)
+        }
         for kind in statements { Lifecycle.take(kind, reason: "", &draft) }
         Joins.advance(&draft)
     }
