@@ -50,9 +50,24 @@ struct UpgradeTests {
         try await Scene.withManager { scene in
             try await scene.withHeartbeats([1, 2, 3], without: []) {
                 try await Self.waitUntilWell(scene)
-                #expect(try await scene.muster("hold", "n2", "--until-back").status == 0)
+                #expect(try await scene.muster("permit", "n2").status == 0)
                 let plan = try await scene.muster("upgrade", "n3", "--id", "v2", "--dry-run")
                 #expect(plan.status == 6 && plan.out.contains("quorumAfter"), "\(plan.out)")
+            }
+        }
+    }
+
+    @Test func `a permit without a name prints the command that finishes it`() async throws {
+        try await Scene.withManager { scene in
+            try await scene.withHeartbeats([1, 2, 3], without: []) {
+                try await Self.waitUntilWell(scene)
+                let permit = try await scene.muster("permit", "n2")
+                let advice = permit.out.firstMatch(of: #/`muster finish n2 --name ([^ `]+)/#)
+                let name = String(try #require(advice, "\(permit.out)").1)
+                #expect(try await scene.muster("release", "n2").status == 6)
+                let finish = try await scene.muster(
+                    "finish", "n2", "--name", name, "--settle", "0s")
+                #expect(finish.status == 0, "\(finish.out)")
             }
         }
     }

@@ -7,18 +7,18 @@ struct ClaimTests {
     private var world = PermitWorld()
     private let one = VotingGroup.name(1)
 
-    private var permit: Request.Action { .holdUntilFinished(node: one, lasting: .seconds(600)) }
+    private var permit: Request.Action { .permit(node: one, lasting: .seconds(600)) }
     private var finish: Request.Action { .finish(node: one, settling: .zero, needsBoot: false) }
     private var release: Request.Action { .release(node: one) }
 
     private mutating func ask(
-        _ action: Request.Action, _ name: String?, by user: String = "ann", session: UInt32 = 1,
+        _ action: Request.Action, _ name: String?, by user: String = "ann",
         id: RequestID? = nil
     ) -> Refusal.Code? {
         world.ask(name.map { .named(RequestID(unchecked: $0), action) } ?? action, by: "root") {
             request in
             var sender = Request.Sender(account: "root", machine: "m", isAuthenticated: false)
-            (sender.sudoUser, sender.session) = (Principal(unchecked: user), session)
+            sender.sudoUser = Principal(unchecked: user)
             (request.sender, request.permit) = (sender, id)
         }?.code
     }
@@ -28,9 +28,8 @@ struct ClaimTests {
         return world.askToStop(2, by: "carl") == nil
     }
 
-    @Test(arguments: [true, false])
-    mutating func `the release of one admin leaves the permit of another`(hasNames: Bool) {
-        let (anns, bobs) = hasNames ? ("kernel", "settings") as (String?, String?) : (nil, nil)
+    @Test mutating func `the release of one admin leaves the permit of another`() {
+        let (anns, bobs) = ("kernel", "settings")
         #expect(ask(permit, anns) == nil)
         #expect(ask(permit, bobs, by: "bob") == nil)
         #expect(ask(release, bobs, by: "bob") == nil)
@@ -41,19 +40,20 @@ struct ClaimTests {
     }
 
     @Test(arguments: ["ann", "bob"])
-    mutating func `a release that cannot tell two logins apart ends neither permit`(by user: String)
-    {
-        #expect(ask(permit, nil, session: 1) == nil)
-        #expect(ask(permit, nil, session: 2) == nil)
-        #expect(ask(release, nil, by: user) == (user == "ann" ? .unclearClaim : .wrongPermit))
-        #expect(world.permits(of: 1).count == 2)
+    mutating func `a request without a name ends no permit, also with the same login`(
+        by user: String
+    ) {
+        #expect(ask(permit, nil) == nil)
+        #expect(ask(release, nil, by: user) == .unclearClaim)
+        #expect(ask(finish, nil, by: user) == .unclearClaim)
+        #expect(mayAnotherNodeStop() == false)
     }
 
     @Test mutating func `only its name or its id ends a claim`() {
         #expect(ask(permit, "kernel") == nil)
         world.restart(1)
         #expect(ask(release, nil) == .unclearClaim)
-        #expect(ask(finish, nil) == .wrongPermit)
+        #expect(ask(finish, nil) == .unclearClaim)
         #expect(ask(release, "other") == .unclearClaim)
         for action in [permit, finish, release] {
             #expect(ask(action, "kernel", by: "bob") == .nameTaken)
@@ -92,7 +92,7 @@ struct ClaimTests {
         let ends = world.permits(of: 1).map(\.claim.until)
         #expect(ask(.finish(node: one, settling: .seconds(4), needsBoot: false), "deploy") == nil)
         #expect(
-            ask(.holdUntilFinished(node: one, lasting: .seconds(1)), "deploy", session: 2) == nil)
+            ask(.permit(node: one, lasting: .seconds(1)), "deploy") == nil)
         #expect(mayAnotherNodeStop() == false)
         #expect(world.permits(of: 1).map(\.claim.until) == ends)
         #expect(ask(finish, "deploy") == nil)

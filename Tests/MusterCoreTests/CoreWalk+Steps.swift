@@ -93,7 +93,7 @@ extension CoreWalk {
         let length = Duration.seconds(Int(random.next() % 40))
         switch random.next() % 9 {
         case 0 where length > .seconds(25):
-            try request(.holdUntilBack(node: someNode(), lasting: length))
+            try request(.permit(node: someNode(), lasting: length))
         case 0: try request(.hold(node: someNode(), lasting: length))
         case 1: try request(.release(node: someNode()))
         case 2: try request(.pause(lasting: length))

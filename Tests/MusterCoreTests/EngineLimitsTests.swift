@@ -36,7 +36,7 @@ struct EngineLimitsTests: Deciding {
         (state, evidence) = (group.state, group.evidence)
         report(ProtectedGroups("s", copies: [one]), by: one)
         for action in [
-            hold(one), .holdUntilBack(node: one, lasting: .seconds(60)), .remove(node: one),
+            hold(one), .permit(node: one, lasting: .seconds(60)), .remove(node: one),
             .replace(node: one, with: group.learner),
         ] {
             #expect(ask(action) == .protectedCopy)

@@ -9,7 +9,7 @@ struct LostPermitTests {
 
     /// Grants a permit, and returns what the agents note.
     private mutating func permit(of owner: String = "ann") throws -> KnownPermit {
-        #expect(world.askToStop(1, until: .finished, by: owner) == nil)
+        #expect(world.askToStop(1, by: owner) == nil)
         return KnownPermit(try #require(world.permits(of: 1).last), of: one)
     }
 
@@ -34,7 +34,8 @@ struct LostPermitTests {
         #expect(try report(known, known).count == 1)
         #expect(try report(known).isEmpty)
         #expect(world.askToStop(2, by: "bob")?.code == .quorumAfter)
-        #expect(world.ask(.finish(node: one, settling: .zero, needsBoot: false)) == nil)
+        #expect(
+            world.ask(world.named(.finish(node: one, settling: .zero, needsBoot: false))) == nil)
         world.pass(seconds: 5)
         #expect(try report(known).isEmpty)
         #expect(world.askToStop(2, by: "bob") == nil)
@@ -44,7 +45,7 @@ struct LostPermitTests {
         _ = try permit(of: "bob")
         let known = try lostPermit()
         _ = try report(known)
-        #expect(world.ask(.release(node: one), by: "bob") == nil)
+        #expect(world.ask(world.named(.release(node: one), by: "bob"), by: "bob") == nil)
         #expect(world.permits(of: 1).map(\.id) == [known.id])
     }
 
@@ -53,7 +54,7 @@ struct LostPermitTests {
         #expect(try report(known).isEmpty)
         world.pass()
         world.state.restoredAt = world.state.at
-        #expect(world.ask(.release(node: one)) == nil)
+        #expect(world.ask(world.named(.release(node: one))) == nil)
         #expect(try report(known).isEmpty)
     }
 
@@ -67,7 +68,7 @@ struct LostPermitTests {
     @Test mutating func `the end of a permit from the backup does not hide a lost one`() throws {
         _ = try permit()
         let known = try lostPermit()
-        #expect(world.ask(.release(node: one)) == nil)
+        #expect(world.ask(world.named(.release(node: one))) == nil)
         #expect(try report(known).count == 1)
     }
 
@@ -78,15 +79,15 @@ struct LostPermitTests {
         let restore = world.state.at
         world.state.restoredAt = restore
         world.state.nodes.update(one) { $0.started = restore }
-        #expect(world.ask(.release(node: one)) == nil)
+        #expect(world.ask(world.named(.release(node: one))) == nil)
         #expect(try report(recovered).isEmpty)
     }
 
     @Test mutating func `a release before it is reported leaves the permit of another`() throws {
         let bobs = try permit(of: "bob")
-        _ = try lostPermit()
+        let lost = try lostPermit()
         world.state.restoredAt = world.state.at
-        #expect(world.ask(.release(node: one))?.code == .wrongPermit)
+        #expect(world.ask(.named(lost.id, .release(node: one)))?.code == .unclearClaim)
         #expect(world.permits(of: 1).map(\.id) == [bobs.id])
     }
 
@@ -94,8 +95,8 @@ struct LostPermitTests {
         throws
     {
         _ = try report(try lostPermit())
-        #expect(world.ask(.release(node: one), by: "bob")?.code == .wrongPermit)
-        #expect(world.ask(.release(node: one)) == nil)
+        #expect(world.ask(world.named(.release(node: one)), by: "bob")?.code == .nameTaken)
+        #expect(world.ask(world.named(.release(node: one))) == nil)
         #expect(world.permits(of: 1).isEmpty)
     }
 
@@ -120,7 +121,7 @@ struct LostPermitTests {
 
     @Test mutating func `a request that waits in the backup gets no second permit`() throws {
         world[1].reports = false
-        let id = world.send(.holdUntilFinished(node: one, lasting: .seconds(600)))
+        let id = world.send(.permit(node: one, lasting: .seconds(600)))
         let backup = (world.state, world.evidence)
         world[1].reports = true
         world.pass(seconds: 2)

@@ -19,11 +19,22 @@ struct PermitTests {
     )
         -> RequestID
     {
-        world.send(
-            .finish(node: one, settling: .seconds(settling), needsBoot: needsBoot), by: owner)
+        let action = Request.Action.finish(
+            node: one, settling: .seconds(settling), needsBoot: needsBoot)
+        return world.send(world.named(action, by: owner), by: owner)
     }
 
-    // MARK: Until back
+    private mutating func release(by owner: String = "ann") -> Refusal? {
+        world.ask(world.named(.release(node: one), by: owner), by: owner)
+    }
+
+    /// Whether the permit has a recorded stop some seconds later.
+    private mutating func isStopSeen() -> Bool {
+        world.pass(seconds: 3)
+        return world.permits(of: 1).first?.lastStop != nil
+    }
+
+    // MARK: Which stops are seen
 
     @Test mutating func `an answer that arrives late does not count as a stop`() {
         world[1].isRunning = false
@@ -35,43 +46,30 @@ struct PermitTests {
         (world[1].isRunning, world[1].earlierQuestion) = (false, question)
         world.pass()
         (world[1].isRunning, world[1].earlierQuestion) = (true, nil)
-        #expect(staysHeld())
+        #expect(isStopSeen() == false)
     }
 
     @Test(arguments: [true, false])
-    mutating func `it ends when the server has restarted and caught up`(_ answers: Bool) {
-        world[1].answersQuestions = answers
-        #expect(world.askToStop(1) == nil)
-        world.state.nodes.update(one) { $0.identity.start = Incarnation(2) }
-        #expect(staysHeld() == true, "only its agent has restarted")
-        world.restart(1)
-        world[1].lag = 40
-        #expect(staysHeld() == true)
-        #expect(world.askToStop(2) != nil)
-        world[1].lag = 0
-        #expect(staysHeld() == false)
-        #expect(world.ask(.release(node: one)) == nil)
-        #expect(world.askToStop(2) == nil)
-    }
-
-    @Test(arguments: [true, false])
-    mutating func `a restart from before the request does not use it up`(_ answers: Bool) {
+    mutating func `a restart counts, unless it is from before the request`(_ answers: Bool) {
         world[1].answersQuestions = answers
         world.pass()
         world.restart(1)
         #expect(world.askToStop(1) == nil)
-        #expect(staysHeld() == true)
+        world.state.nodes.update(one) { $0.identity.start = Incarnation(2) }
+        #expect(isStopSeen() == false, "only its agent has restarted")
+        world.restart(1)
+        #expect(isStopSeen() == true)
     }
 
     @Test(arguments: [true, false])
-    mutating func `nor does a stop that began before the grant`(_ answers: Bool) {
+    mutating func `a stop that began before the grant does not count`(_ answers: Bool) {
         (world[1].answersQuestions, world[1].isRunning) = (answers, false)
         #expect(world.askToStop(1) == nil)
         world[1].isRunning = true
         world.restart(1)
-        #expect(staysHeld() == true)
+        #expect(isStopSeen() == false)
         world.restart(1)
-        #expect(staysHeld() == false)
+        #expect(isStopSeen() == true)
     }
 
     @Test mutating func `without the server's start, a boot counts and the agent's start does not`()
@@ -79,69 +77,95 @@ struct PermitTests {
         world[1].serverStart = nil
         #expect(world.askToStop(1) == nil)
         world.state.nodes.update(one) { $0.identity.start = Incarnation(2) }
-        #expect(staysHeld() == true)
+        #expect(isStopSeen() == false)
         world[1].machine.start = 2
-        #expect(staysHeld() == false)
+        #expect(isStopSeen() == true)
     }
 
-    @Test mutating func `two owners have two stops, and one owner who asks twice has one`() {
-        var shell = Request.Sender(account: "ops", machine: "m1", isAuthenticated: false)
-        shell.session = 1
-        for owner in ["ann", "ann", "bob"] {
-            #expect(world.askToStop(1, by: owner) { $0.sender = shell } == nil)
+    // MARK: Stored permits without a name
+
+    @Test(arguments: [true, false])
+    mutating func `a stored permit for one restart ends only by its id`(isPartOfHold: Bool) throws {
+        let claim = Claim(
+            since: world.state.at, until: world.state.at + .seconds(600),
+            principal: Principal(unchecked: "ann"), reason: "")
+        if isPartOfHold {
+            world.apply([
+                .node(.held(one, claim)), .node(.stopAllowed(one, serverStart: 1, grant: nil)),
+            ])
+        } else {
+            var permit = Permit(id: RequestID(unchecked: "old"), claim: claim)
+            permit.ending = .back
+            world.apply([.node(.stopAllowed(one, grant: PermitGrant(permit, run: nil)))])
         }
-        #expect(world.permits(of: 1).map(\.claim.principal.text) == ["ann", "bob"])
+        world.pass(seconds: 2)
+        world.restart(1)
+        #expect(isStopSeen() == true)
+        #expect(world.ask(.release(node: one))?.code == .unclearClaim)
+        #expect(world.askToStop(2)?.code == .quorumAfter)
+        let id = try #require(world.permits(of: 1).first).id
+        let action = Request.Action.finish(node: one, settling: .zero, needsBoot: false)
+        #expect(world.ask(action) { $0.permit = id } == nil)
+        #expect(staysHeld() == false)
+        #expect(world.state.nodes[one]?.hold == nil)
+    }
+
+    @Test mutating func `the fold still counts the stops of stored permits`() {
+        let claim = Claim(
+            since: world.state.at, until: world.state.at + .seconds(600),
+            principal: Principal(unchecked: "ann"), reason: "")
+        for id in ["first", "second", "third"] {
+            var permit = Permit(id: RequestID(unchecked: id), claim: claim)
+            permit.ending = .back
+            world.apply([.node(.stopAllowed(one, grant: PermitGrant(permit, run: nil)))])
+        }
+        #expect(world.permits(of: 1).map(\.stopsAwaited) == [3, 3, 3])
+        world.apply([.node(.released(one, why: .request, permit: RequestID(unchecked: "third")))])
+        #expect(world.permits(of: 1).map(\.stopsAwaited) == [2, 2])
+        world.apply([.node(.wentAway(one))])
+        #expect(world.permits(of: 1).map(\.stopsAwaited) == [1, 1])
+    }
+
+    // MARK: Its end
+
+    @Test(arguments: [true, false])
+    mutating func `it ends when its owner has finished and the node has caught up`(_ answers: Bool)
+    {
+        world[1].answersQuestions = answers
+        #expect(world.askToStop(1) == nil)
         world.restart(1)
         #expect(staysHeld() == true)
-        #expect(world.askToStop(2, by: "carl") != nil)
-        world.restart(1)
-        #expect(staysHeld() == false)
-    }
-
-    @Test mutating func `two shells of one user are two owners`() {
-        for session: UInt32 in [1, 1, 2] {
-            var sender = Request.Sender(account: "root", machine: "m1", isAuthenticated: false)
-            sender.session = session
-            #expect(world.askToStop(1, by: "root") { $0.sender = sender } == nil)
-        }
-        #expect(world.permits(of: 1).map(\.sender?.session) == [1, 2])
-    }
-
-    @Test mutating func `two clients with one credential are two owners`() {
-        let server = Request.Sender(account: "muster", machine: "m1", isAuthenticated: true)
-        for _ in 0..<2 { #expect(world.askToStop(1, by: "robot") { $0.sender = server } == nil) }
-        world.restart(1)
+        let action = Request.Action.finish(node: one, settling: .zero, needsBoot: false)
+        let id = world.permits(of: 1).first?.id
+        #expect(world.ask(action, by: "bob") { $0.permit = id }?.code == .wrongPermit)
+        world[1].lag = 40
+        let request = finish()
         #expect(staysHeld() == true)
+        #expect(world.outcome(of: request) == .accepted)
+        #expect(world.askToStop(2) != nil)
+        world[1].lag = 0
+        #expect(staysHeld() == false)
+        #expect(world.outcome(of: request) == .completed)
+        #expect(world.askToStop(2) == nil)
+    }
+
+    @Test mutating func `two jobs of one principal get a name and a permit each`() {
+        for _ in 0..<2 { #expect(world.askToStop(1) == nil) }
+        let ids = world.permits(of: 1).map(\.id)
+        #expect(world.permits(of: 1).compactMap(\.claim.name) == ids)
+        finish()
+        world.pass(seconds: 3)
+        #expect(world.permits(of: 1).map(\.id) == [ids[0]])
     }
 
     @Test mutating func `a permit can be released before it is granted`() {
-        let id = world.send(.holdUntilBack(node: one, lasting: .seconds(60)))
+        let id = world.send(.permit(node: one, lasting: .seconds(60)))
         #expect(world.ask(.release(node: one)) { $0.permit = id } == nil)
         #expect(staysHeld() == false)
     }
 
-    @Test mutating func `the stop of an owner who has left does not use up the other's permit`() {
-        for owner in ["ann", "bob"] { #expect(world.askToStop(1, by: owner) == nil) }
-        world.restart(1)
-        world.pass()
-        let bobs = world.permits(of: 1)[1].id
-        #expect(world.ask(.release(node: one), by: "bob") { $0.permit = bobs } == nil)
-        #expect(staysHeld() == true)
-        world.restart(1)
-        #expect(staysHeld() == false)
-    }
-
-    @Test mutating func `the restarts of somebody's longer work use up no other permit`() {
-        #expect(world.askToStop(1, until: .finished) == nil)
-        #expect(world.askToStop(1, by: "bob") == nil)
-        world.restart(1)
-        finish()
-        #expect(staysHeld() == true)
-        #expect(world.permits(of: 1).map(\.claim.principal.text) == ["bob"])
-    }
-
     @Test mutating func `it expires, and the other permits stay`() {
-        #expect(world.ask(.holdUntilBack(node: one, lasting: .seconds(5))) == nil)
+        #expect(world.ask(.permit(node: one, lasting: .seconds(5))) == nil)
         #expect(world.askToStop(1, by: "bob") == nil)
         world.pass(seconds: 5)
         #expect(world.permits(of: 1).map(\.claim.principal.text) == ["bob"])
@@ -149,65 +173,17 @@ struct PermitTests {
         #expect(world.state.nodes[one]?.hold == nil)
     }
 
-    @Test mutating func `a stop at the very end of one permit does not use up the other`() {
-        #expect(world.askToStop(1, by: "bob") == nil)
-        #expect(world.ask(.holdUntilBack(node: one, lasting: .seconds(5))) == nil)
-        world.pass(seconds: 4)
-        world.restart(1)
-        #expect(staysHeld() == true)
-        world.restart(1)
-        #expect(staysHeld() == false)
-    }
-
-    @Test mutating func `a lost disk ends it, so that the node is repaired`() {
+    @Test mutating func `a lost disk ends a finished permit, so that the node is repaired`() {
         #expect(world.askToStop(1) == nil)
         world.state.nodes.update(one) { $0.identity.store = Identifier(high: 7, low: 7) }
+        #expect(staysHeld() == true)
+        finish()
         #expect(staysHeld() == false)
         #expect(world.state.nodes[one]?.lastPermitEnd?.why == .diskLost)
     }
 
-    @Test(arguments: [true, false])
-    mutating func `a permit in the old form ends in the same way`(_ wasAway: Bool) {
-        let interval = Claim(
-            since: world.state.at, until: world.state.at + .seconds(600),
-            principal: Principal(unchecked: "ann"), reason: "")
-        world.apply([
-            .node(.held(one, interval)), .node(.stopAllowed(one, serverStart: 1, grant: nil)),
-        ])
-        if wasAway { world.apply([.node(.wentAway(one))]) }
-        #expect(staysHeld() == !wasAway)
-        world.restart(1)
-        #expect(staysHeld() == false)
-        #expect(world.state.nodes[one]?.hold == nil)
-    }
-
-    // MARK: Until finished
-
-    @Test mutating func `only its owner's word ends it, whatever the server does`() {
-        #expect(world.askToStop(1, until: .finished) == nil)
-        world.restart(1)
-        #expect(staysHeld() == true)
-        #expect(
-            world.ask(.finish(node: one, settling: .zero, needsBoot: false), by: "bob")?.code
-                == .wrongPermit)
-        let request = finish()
-        #expect(world.outcome(of: request) == .accepted, "the node is seen healthy after the word")
-        #expect(staysHeld() == false)
-        #expect(world.outcome(of: request) == .completed)
-    }
-
-    @Test mutating func `two jobs of one principal have a permit each`() {
-        for _ in 0..<2 { #expect(world.askToStop(1, until: .finished) == nil) }
-        let action = Request.Action.finish(node: one, settling: .zero, needsBoot: false)
-        #expect(world.ask(action)?.code == .wrongPermit)
-        let ids = world.permits(of: 1).map(\.id)
-        #expect(world.ask(action) { $0.permit = ids[1] } == nil)
-        world.pass(seconds: 3)
-        #expect(world.permits(of: 1).map(\.id) == [ids[0]])
-    }
-
     @Test mutating func `a restart begins the settling time again`() {
-        #expect(world.askToStop(1, until: .finished) == nil)
+        #expect(world.askToStop(1) == nil)
         finish(settling: 10)
         world.pass(seconds: 8)
         world.restart(1)
@@ -216,19 +192,18 @@ struct PermitTests {
         #expect(staysHeld() == false)
     }
 
-    @Test(arguments: Permit.Ending.allCases)
-    mutating func `a scheduled shutdown keeps it`(_ ending: Permit.Ending) {
-        #expect(world.askToStop(1, until: ending) == nil)
+    @Test mutating func `a scheduled shutdown keeps it`() {
+        #expect(world.askToStop(1) == nil)
         world.restart(1)
         world[1].machine.shutsDown = true
-        if ending == .finished { finish() }
+        finish()
         #expect(staysHeld() == true)
         world[1].machine.shutsDown = false
         #expect(staysHeld() == false)
     }
 
     @Test mutating func `its owner can wait for a new boot`() {
-        #expect(world.askToStop(1, until: .finished) == nil)
+        #expect(world.askToStop(1) == nil)
         world.restart(1)
         finish(needsBoot: true)
         #expect(staysHeld() == true)
@@ -237,44 +212,27 @@ struct PermitTests {
     }
 
     @Test mutating func `a release ends the owner's permit, and fails the request that waits`() {
-        #expect(world.askToStop(1, until: .finished) == nil)
+        #expect(world.askToStop(1) == nil)
         let request = finish(settling: 60)
-        #expect(world.ask(.release(node: one)) == nil)
+        #expect(release() == nil)
         #expect(world.permits(of: 1).isEmpty)
         #expect(world.outcome(of: request) == .failed(.permitEnded(one, "request")))
     }
 
-    @Test mutating func `a release by one owner leaves the permit of another`() {
-        #expect(world.askToStop(1) == nil)
-        #expect(world.askToStop(1, by: "bob") == nil)
-        #expect(world.ask(.release(node: one)) == nil)
-        #expect(world.permits(of: 1).map(\.claim.principal.text) == ["bob"])
-        #expect(world.askToStop(2) != nil)
-    }
-
     @Test mutating func `a repeated release leaves the permit of another`() {
         for owner in ["ann", "bob"] { #expect(world.askToStop(1, by: owner) == nil) }
-        world.pass()
-        #expect(world.ask(.release(node: one)) == nil)
-        #expect(world.ask(.release(node: one))?.code == .wrongPermit)
-        #expect(world.permits(of: 1).count == 1)
+        let own = world.named(.release(node: one))
+        #expect(world.ask(own) == nil)
+        #expect(world.ask(own)?.code == .unclearClaim)
+        #expect(world.permits(of: 1).map(\.claim.principal.text) == ["bob"])
+        #expect(world.askToStop(2) != nil)
         let bobs = world.permits(of: 1).first?.id
         #expect(world.ask(.release(node: one)) { $0.permit = bobs } == nil)
         #expect(world.permits(of: 1).isEmpty)
     }
 
-    @Test mutating func `a release after the own permit has ended leaves that of another`() {
-        #expect(world.askToStop(1) == nil)
-        world.restart(1)
-        #expect(staysHeld() == false)
-        #expect(world.askToStop(1, by: "bob") == nil)
-        #expect(world.ask(.release(node: one))?.code == .wrongPermit)
-        #expect(world.ask(.release(node: one), by: "carl")?.code == .wrongPermit)
-        #expect(world.permits(of: 1).count == 1)
-    }
-
     @Test mutating func `a release leaves the request of another that waits for reports`() {
-        let bobs = world.send(.holdUntilBack(node: one, lasting: .seconds(600)), by: "bob")
+        let bobs = world.send(.permit(node: one, lasting: .seconds(600)), by: "bob")
         #expect(world.state.waitingRequest(bobs) != nil)
         #expect(world.ask(.release(node: one)) != nil)
         #expect(world.state.waitingRequest(bobs) != nil)
@@ -301,7 +259,7 @@ struct PermitTests {
         #expect(world.ask(.hold(node: one, lasting: .seconds(2))) == nil)
         world.pass(seconds: 5)
         #expect(world.askToStop(1, by: "bob") == nil)
-        #expect(world.ask(.release(node: one))?.code == .wrongPermit)
+        #expect(world.ask(.release(node: one))?.code == .unclearClaim)
     }
 
     @Test mutating func `the repeated end of a drain leaves the permit of another`() {
@@ -309,17 +267,15 @@ struct PermitTests {
         world.state.nodes.update(one) { $0.drained = .zero }
         world.pass()
         #expect(world.ask(.release(node: one)) == nil)
-        #expect(world.ask(.release(node: one))?.code == .wrongPermit)
+        #expect(world.ask(.release(node: one))?.code == .unclearClaim)
     }
 
-    @Test mutating func `many later permits do not hide the end of the own one`() {
-        for owner in ["ann"] + Array(repeating: "bob", count: EndedHolds.countMax) {
-            #expect(world.askToStop(1, by: owner) == nil)
-            #expect(world.ask(.release(node: one), by: owner) == nil)
+    @Test mutating func `the state keeps only the newest ends`() {
+        for _ in 0...EndedHolds.countMax {
+            #expect(world.askToStop(1) == nil)
+            #expect(release() == nil)
         }
         #expect(world.state.nodes[one]?.endedHolds.all.count == EndedHolds.countMax)
-        #expect(world.askToStop(1, by: "bob") == nil)
-        #expect(world.ask(.release(node: one))?.code == .wrongPermit)
     }
 
     @Test mutating func `the end of a drain leaves the permit of somebody else`() {

@@ -77,16 +77,21 @@ struct PermitWorld {
         return nil
     }
 
-    /// Asks for a permit of ten minutes.
+    /// Asks for a permit of ten minutes, without a name.
     mutating func askToStop(
-        _ voter: Int, until ending: Permit.Ending = .back, by owner: String = "ann",
-        change: (inout Request) -> Void = { _ in }
+        _ voter: Int, by owner: String = "ann", change: (inout Request) -> Void = { _ in }
     ) -> Refusal? {
-        let (node, lasting) = (VotingGroup.name(voter), Duration.seconds(600))
-        return ask(
-            ending == .back
-                ? .holdUntilBack(node: node, lasting: lasting)
-                : .holdUntilFinished(node: node, lasting: lasting), by: owner, change: change)
+        ask(
+            .permit(node: VotingGroup.name(voter), lasting: .seconds(600)), by: owner,
+            change: change)
+    }
+
+    /// The action under the name of the owner's newest permit of its node.
+    func named(_ action: Request.Action, by owner: String = "ann") -> Request.Action {
+        let permit = state.claims(on: action.node).last {
+            $0.permit != nil && $0.claim.principal.text == owner
+        }
+        return .named(permit?.claim.name ?? RequestID(unchecked: "none"), action)
     }
 
     /// Each second, all agents report, and the manager decides what follows.

@@ -55,7 +55,7 @@ struct StopProofTests {
         #expect(world.askToStop(2) == nil)
         // The request waits for a confirmed view, while the other node still reports.
         world.evidence.groups.update(VotingGroup.group) { $0.view?.view.confirmed = false }
-        let id = world.send(.holdUntilBack(node: names[1], lasting: .seconds(60)), by: "bob")
+        let id = world.send(.permit(node: names[1], lasting: .seconds(60)), by: "bob")
         world.evidence.groups.update(VotingGroup.group) { $0.view?.view.confirmed = true }
         world.hearAll()
         world[2].isRunning = false
@@ -138,7 +138,7 @@ struct StopProofTests {
         let new = NodeGroup(
             group: GroupID(unchecked: "new"), capabilities: Capabilities(), applied: nil)
         if isOlder { world.state.nodes.update(names[1]) { $0.groups.append(new) } }
-        let id = world.send(.holdUntilBack(node: names[1], lasting: .seconds(60)))
+        let id = world.send(.permit(node: names[1], lasting: .seconds(60)))
         if !isOlder { world.state.nodes.update(names[1]) { $0.groups.append(new) } }
         world.pass(seconds: 3)
         #expect(world.outcome(of: id) == (isOlder ? nil : .completed))

@@ -52,9 +52,9 @@ struct WaitingRequestTests {
     @Test mutating func `cancel and release take a waiting request back`() {
         let one = VotingGroup.name(1)
         world.send(removal)
-        world.send(.holdUntilBack(node: one, lasting: .seconds(60)))
+        let name = world.send(.permit(node: one, lasting: .seconds(60)))
         #expect(world.ask(.cancel(node: VotingGroup.name(2))) == nil)
-        #expect(world.ask(.release(node: one)) == nil)
+        #expect(world.ask(.named(name, .release(node: one))) == nil)
         world.pass(seconds: 3)
         #expect(world.state.changes.isEmpty && world.permits(of: 1).isEmpty)
     }

@@ -109,10 +109,10 @@ enum GoldenMessages {
         input("heartbeat.started", .heartbeat(Sample.startedHeartbeat)),
         input("heartbeat.answer", .heartbeat(Sample.answeringHeartbeat)),
         input(
-            "holdUntilFinishedRequested",
+            "permitRequested",
             .request(
                 Sample.request(
-                    .holdUntilFinished(node: Sample.n3, lasting: .seconds(900)), full: true))),
+                    .permit(node: Sample.n3, lasting: .seconds(900)), full: true))),
         input(
             "finishRequested",
             .request(
@@ -156,7 +156,7 @@ enum GoldenMessages {
             (
                 "claimRequested",
                 .named(
-                    Sample.claimName, .holdUntilFinished(node: Sample.n3, lasting: .seconds(900))),
+                    Sample.claimName, .permit(node: Sample.n3, lasting: .seconds(900))),
                 true
             ),
             (
@@ -173,10 +173,6 @@ enum GoldenMessages {
             ("forgetRequested", .forget(node: Sample.n3), true),
             ("forgetRequested.least", .forget(node: nil), false),
             ("drainRequested", .drain(node: Sample.n3), true), ("placeRequested", .place, true),
-            (
-                "holdUntilBackRequested", .holdUntilBack(node: Sample.n3, lasting: .seconds(900)),
-                true
-            ),
             ("cancelMoveRequested", .cancelMove(group: Sample.g1), true),
             ("moveRequested", .move(group: Sample.g1, from: Sample.n1, to: Sample.n3), true),
         ]

@@ -28,7 +28,7 @@ extension Sample {
     }()
 
     static let permit: Permit = {
-        var permit = Permit(id: RequestID(unchecked: "r-1"), claim: interval, ending: .finished)
+        var permit = Permit(id: RequestID(unchecked: "r-1"), claim: interval)
         (permit.granted, permit.stopsAwaited) = (SequenceNumber(9), 1)
         permit.sender = Request.Sender(account: "root", machine: "m1", isAuthenticated: false)
         permit.sender?.session = 412
@@ -54,7 +54,7 @@ extension Sample {
     }
 
     static let waitingRequest: WaitingRequest = {
-        var request = permitRequest(.holdUntilFinished(node: n1, lasting: .seconds(900)))
+        var request = permitRequest(.permit(node: n1, lasting: .seconds(900)))
         (request.sender, request.permit) = (permit.sender, nil)
         var refusal = Refusal.notReported([n1])
         refusal.besides = [harm].sentence

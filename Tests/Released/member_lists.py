@@ -343,7 +343,7 @@ def excluded(cluster: Cluster) -> None:
 def rejected(cluster: Cluster) -> None:
     cluster.configure()
     cluster.join("n1")
-    for line in ("remove n1", "add nobody", "promote n1", "retry n1", "extend n1", "approve 1", "hold n1 --until-back",
+    for line in ("remove n1", "add nobody", "promote n1", "retry n1", "extend n1", "approve 1", "permit n1 --name kernel",
                  "pause --if-version 999"):
         cluster.run(*line.split(), is_refused=True)
 

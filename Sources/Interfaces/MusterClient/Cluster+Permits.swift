@@ -36,7 +36,7 @@ extension Cluster {
         let name: RequestID = try ClientError.name(name, "claim")
         let end = try await permit(
             .init(
-                .named(name, .holdUntilFinished(node: node, lasting: lasting)), because: "",
+                .named(name, .permit(node: node, lasting: lasting)), because: "",
                 as: principal), patience)
         let left = min(lasting, end - Timestamp(milliseconds: SystemClock.wallMilliseconds()))
         guard left > .zero else {

@@ -57,21 +57,15 @@ package struct PatientPermitRequest {
     }
 
     private func attempt() async throws -> RequestOutcome {
-        let (foreseen, hasPermit) = try await run.requester.withQuery(for: .read) { query in
+        let foreseen = try await run.requester.withQuery(for: .read) { query in
             let look = try await query.snapshot(of: try query.cluster())
             var request = fresh(in: look.state)
             // A server puts the name of the credential into the request.
             request.principal =
                 try await (query.log as? RemoteLog)?.owner()?.name ?? request.principal
-            let foreseen = RequestOutcome.dryRun(
+            return RequestOutcome.dryRun(
                 request, look.state, look.evidence ?? Evidence(),
                 at: max(look.healthTime, look.state.at), namesCluster: query.namesCluster)
-            return (
-                foreseen,
-                look.state.claims(on: request.action.node).contains {
-                    $0.permit?.sender == request.sender && $0.permit?.awaitsStop == true
-                }
-            )
         }
         if foreseen.isRefusedForGood { return foreseen }
         let request = foreseen.request
@@ -80,8 +74,7 @@ package struct PatientPermitRequest {
             isDry: run.isDry, sent: run.sent
         ).outcome()
         if outcome.word == .unanswered {
-            // Without a name, a late grant may renew a permit on which the caller relies.
-            if request.action.claimName != nil || !hasPermit { try await takeBack(request) }
+            try await takeBack(request)
             throw CommandError(
                 .unreachable, "no manager has answered, so the node may not stop",
                 advice: "see `muster managers`")
@@ -92,12 +85,11 @@ package struct PatientPermitRequest {
 
     /// A slow manager may still grant the permit, which nobody would use or end.
     private func takeBack(_ request: Request) async throws {
-        guard let node = request.action.node else { return }
-        let action = Request.Action.release(node: node)
+        guard let node = request.action.node, let name = request.claimName else { return }
         var release = Request(
             id: .random(), principal: request.principal,
             reason: "the answer has not arrived in time", validFor: Claim.lengthMax, onlyAt: nil,
-            overrides: [], action: request.action.claimName.map { .named($0, action) } ?? action)
+            overrides: [], action: .named(name, .release(node: node)))
         release.permit = request.id
         _ = try await RequestRun(release, from: run.requester, limit: nil, isDry: false).outcome()
     }

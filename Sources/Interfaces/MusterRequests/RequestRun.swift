@@ -28,7 +28,7 @@ package struct RequestRun: Sendable {
         showsProgress: Bool = false, sent: SentRequests = SentRequests()
     ) {
         var request = request
-        request.sender = requester.sender(of: request.action)
+        request.sender = requester.sender
         self.request = request
         self.requester = requester
         self.limit = limit

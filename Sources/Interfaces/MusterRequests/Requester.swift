@@ -1,4 +1,3 @@
-import Glibc
 package import MusterCommandLine
 package import MusterLogChoice
 import MusterModel
@@ -13,7 +12,7 @@ package protocol Requester: Sendable {
     var isAuthenticated: Bool { get }
     /// The credential that a server has checked for the request; nil if there is none.
     var credential: String? { get }
-    /// Whether the requests are those of this process's user, so that its session and sudo tell who asks.
+    /// Whether the requests are those of this process's user, so that sudo tells who asks.
     var isInShell: Bool { get }
 
     /// Runs `body` with the present state of the log. Errors of the log become a `CommandError`.
@@ -23,14 +22,11 @@ package protocol Requester: Sendable {
 }
 
 extension Requester {
-    func sender(of action: Request.Action) -> Request.Sender {
+    var sender: Request.Sender {
         var sender = Request.Sender.here(isAuthenticated: isAuthenticated)
         guard isInShell else { return sender }
         // A value that is no name tells nobody apart.
         sender.sudoUser = context.environment["SUDO_USER"].flatMap { try? Principal($0) }
-        if action.asksForPermit, action.claimName == nil {
-            sender.session = UInt32(exactly: getsid(0))
-        }
         return sender
     }
 }

@@ -58,13 +58,10 @@ package final class SentRequests: Sendable {
                 \(wish): the request was sent and continues
                   follow it: \(wait.description)
                 """
-            if request.action.asksForPermit, let node = request.action.node {
-                let release = CommandText(
-                    "release", arguments: [node.text],
-                    options: request.action.claimName.map { ["--name", $0.text] } ?? [
-                        "--permit", request.id.text,
-                    ],
-                    of: cluster)
+            if request.action.asksForPermit, let node = request.action.node,
+                let name = request.claimName
+            {
+                let release = CommandText(.named(name, .release(node: node)), of: cluster)
                 return follow
                     + "\n  if you will not stop the node, take it back: \(release.description)"
             }
@@ -87,7 +84,7 @@ extension Request.Action {
         case .add, .remove, .replace, .promote, .demote, .transfer, .retry, .approve: true
         case .configure, .cancel, .cancelMove, .extend, .hold, .release, .drain, .move, .place,
             .pause, .resume,
-            .adopt, .holdUntilBack, .holdUntilFinished, .finish,
+            .adopt, .permit, .finish,
             .forget, .readdress, .named:
             false
         }

@@ -42,7 +42,7 @@ package enum DeliberateBug: String, CaseIterable, Sendable {
     case problemOutlivesCause
     /// A permit is granted on reports from before its request.
     case permitOnOldReports
-    /// One stop uses up the permits of all owners.
+    /// A restart ends a permit whose owner has not finished.
     case permitInherited
     /// A node that starts with another disk has no last copies any more.
     case lastCopiesForgotten

@@ -116,7 +116,7 @@ struct IncidentStep: ExpressibleByStringInterpolation {
                 since: scene.world.now, until: scene.world.now + .seconds(3600),
                 principal: Principal(unchecked: "ann"), reason: "")
             let permit = Permit(
-                id: RequestID(unchecked: "p1"), claim: interval, ending: .finished)
+                id: RequestID(unchecked: "p1"), claim: interval)
             let grant = PermitGrant(permit, run: nil)
             scene.runner.world.state.apply(
                 .node(.stopAllowed(NodeID(unchecked: node), grant: grant)), id: .zero)

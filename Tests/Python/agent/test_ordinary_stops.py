@@ -14,7 +14,7 @@ from agent.test_ordinary_stores import Servers, eventually
 
 class Stops(Servers):
     def permit(self, node, *more, code=0):
-        return self.muster("hold", node.name, "--until-back", "--timeout", "5m", *more, code=code)
+        return self.muster("permit", node.name, "--name", "test", "--timeout", "5m", *more, code=code)
 
     def followers(self):
         leader = self.group()["leader"]
@@ -35,7 +35,10 @@ class Stops(Servers):
         self.wait_for_release()
 
     def wait_for_release(self):
-        wait_for("the permit ends", lambda: not any(each.get("heldUntil") for each in json.loads(self.muster("nodes", "-o", "json"))["nodes"]), every=1)
+        """Finishes the permits of the test, which end when their nodes are healthy."""
+        for each in json.loads(self.muster("nodes", "-o", "json"))["nodes"]:
+            if each.get("heldUntil"):
+                self.muster("finish", each["node"], "--name", "test", "--settle", "0s", "--timeout", "5m")
 
 
 class Restarts(Stops):
@@ -139,7 +142,6 @@ class Permits(Stops):
         self.assertEqual(self.ask_hook(stopped).returncode, 69)
         self.start_founder(stopped)
         self.muster("finish", stopped.name, "--permit", "repair", "--timeout", "5m")
-        self.wait_for_release()
 
     def ask_hook(self, node):
         return self.run_hook(node, "checkStop", MUSTER_STOP="restart")

@@ -136,7 +136,7 @@ class BlameTests(BlameCase):
         status = self.output("status")
         self.assertRegex(status, "--etcd-password-file .* role root")
         self.assertEqual(status.count("e1 e2 e3:"), 1, status)
-        self.assertNotIn("too few voters", status + self.output("hold", "e1", "--until-back", "--dry-run"))
+        self.assertNotIn("too few voters", status + self.output("permit", "e1", "--dry-run"))
         password = self.muster.folder / "password"
         password.write_text("secret\n")
         self.restart_agents("--etcd-user", "watcher", "--etcd-password-file", password)
@@ -201,7 +201,7 @@ class BlameTests(BlameCase):
         self.assertNotIn("partition", self.output("status"))
         self.assertIn(f"etcd at {self.leader.client} does not answer in time", self.output("status"))
         self.assertIn("was last led by", self.output("why", "etcd"))
-        self.assertNotIn("ends within seconds", self.output("hold", "e1", "--until-back", "--dry-run"))
+        self.assertNotIn("ends within seconds", self.output("permit", "e1", "--dry-run"))
 
     def test_nobody_is_told_to_start_a_server_that_muster_starts(self):
         (self.etcd.hooks / "startMember").write_text('#!/bin/sh\nmkdir -p "$MUSTER_DATA/etcd"\n')
@@ -274,7 +274,7 @@ class PeerCertificateTests(BlameCase):
         self.etcd.certify(expired, days=-1)
         self.etcd.certify(other, days=5)
         for server in (expired, other):
-            answer = self.muster.run("hold", server.name, "--until-back", check=False)
+            answer = self.muster.run("permit", server.name, check=False)
             self.assertNotEqual(answer.returncode, 0)
             self.assertIn(f"the peer certificate of {expired.name} has expired", answer.stdout + answer.stderr)
         # An agent looks at a valid certificate only once a minute.
@@ -287,7 +287,7 @@ class PeerCertificateTests(BlameCase):
         self.etcd.certify(expired, days=90)
         wait_for("the renewal is enough", lambda: not self.causes("outage", "problem"))
         self.muster.wait("kv", "group/etcd=healthy")
-        self.muster.run("hold", other.name, "--until-back")
+        self.muster.run("permit", other.name)
 
     def test_a_member_may_stop_with_a_new_authority_only_after_the_others_trust_it(self):
         for subject in ("/CN=new", "/CN=authority"):
@@ -315,5 +315,5 @@ class UnverifiedCertificateTests(BlameCase):
     members = SelfCertifiedPeers
 
     def test_certificates_that_nobody_verifies_may_expire(self):
-        self.muster.run("hold", self.follower.name, "--until-back")
+        self.muster.run("permit", self.follower.name)
         self.assertNotIn("certificate", self.muster.text_of(self.follower.name))

@@ -146,7 +146,7 @@ class DiskTests(unittest.TestCase):
             (server.folder / "member").rename(server.folder.parent / "moved")
             wait_for("its agent reports it", lambda: "dataCorrupt" in muster.run("status", check=False).stdout)
             self.assertIsNone(server.process.poll())
-            self.assertEqual(muster.run("hold", other.name, "--cluster", "kv", "--until-back", "--dry-run", check=False).returncode, 6)
+            self.assertEqual(muster.run("permit", other.name, "--cluster", "kv", "--dry-run", check=False).returncode, 6)
             advice = " ".join(muster.run("status", check=False).stdout.split())
             permit, release = re.findall(rf"`muster ((?:permit|release) {server.name} [^`]+)`", advice)
             muster.run(*permit.split(), "--timeout", "5m")

@@ -69,7 +69,7 @@ class KeptTests(unittest.TestCase):
         wait_for("ready", lambda: all(self.log.muster("agent", "--ready", *self.urls(name), code=None).returncode == 0 for name in names), every=0.5)
 
     def wait_until_calm(self):
-        wait_for("each node may stop", lambda: self.log.muster("hold", *NAMES, "--until-back", "--dry-run", code=None).returncode == 0, every=0.5)
+        wait_for("each node may stop", lambda: self.log.muster("permit", *NAMES, "--dry-run", code=None).returncode == 0, every=0.5)
 
     def events(self, *kinds):
         lines = map(json.loads, self.log.muster("log", "-o", "jsonl").stdout.splitlines())
@@ -175,13 +175,13 @@ class KeptTests(unittest.TestCase):
         token = token_of(self.log.credential("operator", "tool"))
 
         def ask(name):
-            return self.post(self.log.port, f"/api/v1/hold/{name}", {"until-back": True}, Authorization=f"Bearer {token}")[0]
+            return self.post(self.log.port, f"/api/v1/permit/{name}", {}, Authorization=f"Bearer {token}")[0]
 
         self.assertEqual(ask("e1"), 200)
         answers = self.events("requestRejected", "requestCompleted")
         self.assertEqual({ask("e2") for _ in range(20)}, {409})
         self.assertEqual(self.events("requestRejected", "requestCompleted"), answers)
-        self.assertEqual(ask("e1"), 200, "a repetition")
+        self.assertEqual(ask("e1"), 200, "a second permit")
         # Two programs may share the credential, so a plain release only lists their permits.
         self.release_by_ids("e1", count=2)
 

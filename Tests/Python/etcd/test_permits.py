@@ -51,9 +51,12 @@ class PermitTests(unittest.TestCase):
         self.stop(name)
         self.start(name)
 
-    def hold(self, name, owner, *more, seconds=PATIENCE):
-        """The exit code of a request for a permit."""
-        return self.muster.run("hold", name, "--as", owner, "--timeout", f"{seconds}s", *more, check=False).returncode
+    def permit(self, name, owner, seconds=PATIENCE):
+        """The exit code of a request for a permit, which has the name of its owner."""
+        return self.muster.run("permit", name, "--name", owner, "--as", owner, "--wait", "--timeout", f"{seconds}s", check=False).returncode
+
+    def finish(self, name, owner):
+        self.muster.run("finish", name, "--name", owner, "--as", owner, "--settle", "1s")
 
     def is_held(self, name):
         return "heldUntil" in self.muster.ask("node", name)
@@ -65,8 +68,8 @@ class PermitTests(unittest.TestCase):
     def assert_stays_held(self, name):
         """The node is healthy, and yet the other one may not stop."""
         wait_for(f"{name} is healthy", self.servers[name].is_healthy)
-        # A permit that is used up ends within two observations.
-        self.assertEqual(self.hold(self.two, "carl", "--until-back", "--wait", seconds=6), REFUSED)
+        # A permit that has lost its effect ends within two observations.
+        self.assertEqual(self.permit(self.two, "carl", seconds=6), REFUSED)
 
     def upgrade(self, *words):
         self.muster.start("upgrade", [MUSTER, "upgrade", "--id", "v2", "--run", self.program, *words])
@@ -76,9 +79,11 @@ class PermitTests(unittest.TestCase):
         return sorted(self.muster.folder.glob("order.*"))
 
     def test_two_admins_with_sudo_and_a_crash_leave_the_first_permit(self):
-        for user, words in (("ann", "permit --name kernel --wait"), ("bob", "hold --until-back --wait"), ("bob", "release")):
-            self.muster.environment["SUDO_USER"] = user
-            self.muster.run(*words.split(), self.one)
+        self.muster.environment["SUDO_USER"] = "ann"
+        self.muster.run("permit", self.one, "--name", "kernel", "--wait")
+        self.muster.environment["SUDO_USER"] = "bob"
+        chosen = self.muster.run("permit", self.one, "--wait", "-o", "name").stdout.strip()
+        self.muster.run("release", self.one, "--name", chosen)
         self.assertIn("nameTaken", self.muster.run("finish", self.one, "--name", "kernel", check=False).stdout)
         self.restart(self.one)
         self.assert_stays_held(self.one)
@@ -92,7 +97,7 @@ class PermitTests(unittest.TestCase):
         self.muster.current.send_signal(signal.SIGCONT)
         self.assertIn("may not stop", answer.stderr)
         self.muster.run("permit", self.two, "--name", "next", "--wait")
-        self.assertEqual(sum('"operation":"release"' in value for _, value in rows(self.muster.folder / "muster.db", "requests")), 1)
+        self.assertEqual(sum('"the answer has not arrived in time"' in value for _, value in rows(self.muster.folder / "muster.db", "requests")), 1)
 
     def test_a_machine_asks_only_for_its_own_permits(self):
         (port,), credential = free_ports(1), self.muster.folder / "credential"
@@ -114,23 +119,15 @@ class PermitTests(unittest.TestCase):
         self.assertEqual(len(self.orders()), 1, self.muster.said())
         return self.orders()[0], self.orders()[0].name.split(".")[1]
 
-    def test_a_restart_before_the_request_does_not_use_the_permit_up(self):
+    def test_each_owner_has_a_permit_and_only_the_owner_finishes(self):
+        self.assertEqual(self.permit(self.one, "ann"), 0)
+        self.assertEqual(self.permit(self.one, "bob"), 0)
         self.restart(self.one)
-        self.assertEqual(self.hold(self.one, "ann", "--until-back", "--wait"), 0)
+        self.assertEqual(self.muster.run("finish", self.one, "--name", "ann", "--as", "carl", check=False).returncode, REFUSED)
+        self.finish(self.one, "ann")
         self.assert_stays_held(self.one)
-        self.restart(self.one)
-        self.assertEqual(self.hold(self.two, "bob", "--until-back", "--wait"), 0)
-        self.assertTrue(self.servers[self.one].is_healthy())
-
-    def test_each_owner_has_a_stop_and_only_the_owner_finishes(self):
-        self.assertEqual(self.hold(self.one, "ann", "--until-finished", "--wait"), 0)
-        self.assertEqual(self.hold(self.one, "bob", "--until-back", "--wait"), 0)
-        self.restart(self.one)
-        self.assertEqual(self.muster.run("finish", self.one, "--as", "carl", check=False).returncode, REFUSED)
-        self.muster.run("finish", self.one, "--as", "ann", "--settle", "1s")
-        self.assert_stays_held(self.one)
-        self.restart(self.one)
-        wait_for("the last permit has ended", lambda: not self.is_held(self.one))
+        self.finish(self.one, "bob")
+        self.assertFalse(self.is_held(self.one))
         self.muster.run("verify", "--strict")
 
     def test_a_permit_still_counts_after_the_restore_of_an_older_backup(self):
@@ -147,10 +144,10 @@ class PermitTests(unittest.TestCase):
         self.assert_permit_returns()
 
     def test_a_repeated_release_is_refused_with_the_command_that_ends_the_permit_of_another(self):
-        self.assertEqual(self.hold(self.one, "ann", "--until-back", "--wait"), 0)
-        self.muster.run("release", self.one, "--as", "ann")
-        self.assertEqual(self.hold(self.one, "bob", "--until-back", "--wait"), 0)
-        answer = self.muster.run("release", self.one, "--as", "ann", check=False)
+        self.assertEqual(self.permit(self.one, "ann"), 0)
+        self.muster.run("release", self.one, "--name", "ann", "--as", "ann")
+        self.assertEqual(self.permit(self.one, "bob"), 0)
+        answer = self.muster.run("release", self.one, "--name", "ann", "--as", "ann", check=False)
         self.assertEqual((answer.returncode, self.is_held(self.one)), (REFUSED, True))
         self.muster.run(*re.search(r"`muster\s(release[^`]*)`", answer.stdout + answer.stderr)[1].split(), "--as", "ann")
         self.assertFalse(self.is_held(self.one))
@@ -159,7 +156,7 @@ class PermitTests(unittest.TestCase):
         # Only the other agents learn of this permit.
         self.muster.agents[self.one].terminate()
         self.muster.agents[self.one].wait()
-        self.assertEqual(self.hold(self.one, "ann", "--until-finished", "--wait"), 0)
+        self.assertEqual(self.permit(self.one, "ann"), 0)
         notes = self.etcd.agent_folder(self.servers[self.two]) / "muster-journal"
         wait_for("an agent has noted the permit", lambda: '"owner":"ann"' in notes.read_text())
         for process in self.muster.processes:
@@ -174,8 +171,8 @@ class PermitTests(unittest.TestCase):
             self.muster.beside(self.etcd, server)
         wait_for("the agents have started", lambda: all(self.muster.ask("node", name)["start"] != starts[name] for name in starts))
         self.assert_stays_held(self.one)
-        self.muster.run("finish", self.one, "--as", "ann", "--settle", "1s")
-        self.assertEqual(self.hold(self.two, "bob", "--until-back", "--wait"), 0)
+        self.finish(self.one, "ann")
+        self.assertEqual(self.permit(self.two, "bob"), 0)
         self.muster.run("verify", "--strict")
 
     def test_an_upgrade_waits_for_a_reboot_that_begins_after_its_program(self):

@@ -188,7 +188,7 @@ class ReturningDiskTests(unittest.TestCase):
                 self.muster.beside(self.etcd, learner)
                 wait_for("the missing vote is found", lambda: "it has no vote" in str(self.findings()))
                 wait_for("only the others count", lambda: self.muster.ask("groups")["groups"][0].get("healthy") == ["e1", "e2", "e3"])
-                self.assertEqual(self.muster.run("hold", follower.name, "--until-back", check=False).returncode, 6)
+                self.assertEqual(self.muster.run("permit", follower.name, check=False).returncode, 6)
                 self.muster.run("replace", "e4", "--with", "e4", "--timeout", "5m")
                 self.wait_for_new_voter(learner, added)
 
@@ -225,7 +225,7 @@ class ReturningDiskTests(unittest.TestCase):
                 muster.wait("kv", *(f"node/{server.name}=member" for server in etcd.servers), "group/etcd=leader")
                 muster.run("configure", "--cluster", "kv", "--automation", "observe", *TIMES)
                 muster.wait("kv", "group/etcd=healthy")
-                answer = muster.run("hold", follower.name, "--until-back", check=False)
+                answer = muster.run("permit", follower.name, check=False)
                 self.assertEqual(answer.returncode, 6 if is_refused else 0, answer)
                 self.assertEqual("would depend on e3" in answer.stdout + answer.stderr, is_refused, answer)
                 if is_refused:

@@ -20,9 +20,9 @@ class RebootTests(SystemdCase):
         return machine
 
     def assert_ends_only_after_a_reboot(self, name: str, machine: Machine, work: str, *options: str) -> None:
-        self.muster.run("hold", name, "--cluster", "kv", "--until-finished", "--wait")
+        self.muster.run("permit", name, "--cluster", "kv", "--name", "test", "--wait")
         machine.run(work)
-        finish = ["finish", name, "--cluster", "kv", "--settle", "0s", "--id", f"finish-{name}", *options]
+        finish = ["finish", name, "--cluster", "kv", "--name", "test", "--settle", "0s", "--id", f"finish-{name}", *options]
         # Without the shutdown or the option, the permit ends within two observations.
         self.assertEqual(self.muster.run(*finish, "--timeout", "15s", check=False).returncode, TIMED_OUT)
         machine.reboot()

@@ -34,7 +34,7 @@ class GateTests(EtcdCase):
             self.assertEqual(self.evict("kv-etcd-2")[0], 429)
             time.sleep(1)
         self.assertTrue(self.etcd(1).runs("etcd"))
-        self.assertIn("quorumAfter", self.muster("hold", "kv-etcd-2", "--until-back", "--dry-run"))
+        self.assertIn("quorumAfter", self.muster("permit", "kv-etcd-2", "--dry-run"))
         self.tell("a pod that stays terminating keeps the others from going")
 
     def replace_the_terminating_pod(self):

@@ -56,7 +56,7 @@ class RenderingTests(EtcdCase):
             kubectl create secret generic kv-seed --from-literal=seed=$(openssl rand -hex 32); kubectl create priorityclass high --value=1000""")
         self.api.run(f"{RENDER} {QUICK} {NAMED} {APPLY}")
         self.until("the agents get the authority", lambda: base64.b64decode(self.secrets()[1]["authority"]) == (tls / "ca.crt").read_bytes())
-        self.until("a new permit", lambda: "done after" in self.muster("hold", "kv-etcd-0", "--until-back", "--for", "5s"))
+        self.until("a new permit", lambda: "done after" in self.muster("permit", "kv-etcd-0", "--for", "5s"))
         self.settle("the agents use the named secrets")
         self.assertEqual(self.uids(), before)
         self.api.run(f"{RENDER} {QUICK} {NAMED} {USUAL} {APPLY}")

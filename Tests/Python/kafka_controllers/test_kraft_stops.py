@@ -11,7 +11,7 @@ pytestmark = [pytest.mark.step("kafka-real-stops", "controllers"), pytest.mark.k
 
 class PermitTests(test_kraft_controllers.ControllerCase):
     def permit(self, server, *more, code=0):
-        done = self.muster.run("hold", server.name, "--until-back", "--timeout", "5m", *more, check=False)
+        done = self.muster.run("permit", server.name, "--name", "test", "--timeout", "5m", *more, check=False)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done.stdout + done.stderr
 
@@ -74,7 +74,7 @@ class PermitTests(test_kraft_controllers.ControllerCase):
         self.until("its broker serves", lambda: self.first.listens(self.first.broker))
         self.write(self.first, "single")
         self.agents[self.first].send_signal(signal.SIGCONT)
-        self.until("the permit ends", lambda: not self.node(self.first).get("heldUntil"))
+        self.muster.run("finish", self.first.name, "--name", "test", "--settle", "0s", "--timeout", "5m")
         self.write(second, "pair")
 
     def test_a_broker_with_a_topic_that_kafka_hides_from_the_agent_gets_no_permit(self):

@@ -274,7 +274,7 @@ class RoleTests(LogCase):
                ["clusters"], ["policy"], ["backup", "backup"], ["members"], ["members", "--at", "now"], ["nodes"])
     READER = (["status"], ["groups"], ["removals"], ["verify"], ["backtest", "--policy", "policy.yaml"], ["nodes"], ["node", "n1"], ["changes"], ["commands"],
               ["doctor"], ["managers"], ["wait", "--for", "group/g=healthy"], ["remove", "n4", "--dry-run"], ["backup", "--inputs", "inputs"])
-    OPERATOR = (["configure", "--stabilization", "3s"], ["hold", "n4"], ["release", "n4"], ["pause"], ["resume"], ["hold", "n4", "--until-back"])
+    OPERATOR = (["configure", "--stabilization", "3s"], ["hold", "n4"], ["release", "n4"], ["pause"], ["resume"], ["permit", "n4"])
 
     def allow(self, user: str, right: kafka_admin.AclOperation, *topics: str) -> None:
         BROKER.allow(user, right, *(f"{self.prefix}.{topic}" for topic in topics))

@@ -320,10 +320,10 @@ class CopyTests(unittest.TestCase):
         self.muster.beside(self.victim, hooks=False)
         self.muster.run("remove", self.victim.name, "--timeout", "5m")
         second.kill()
-        refusal = self.muster.run("hold", self.victim.name, "--until-back", check=False)
+        refusal = self.muster.run("permit", self.victim.name, "--name", "test", check=False)
         self.assertEqual(refusal.returncode, REFUSED)
         second.start()
-        self.muster.run("hold", self.victim.name, "--until-back", "--wait")
+        self.muster.run("permit", self.victim.name, "--name", "test", "--wait")
         self.victim.kill()
         until("RabbitMQ's cluster is without the broker", lambda: self.victim.name not in self.first.peers())
 
@@ -331,10 +331,10 @@ class CopyTests(unittest.TestCase):
         if self.first.evaluate("length([1 || (catch amqqueue:qnode(none)) =:= undefined])"):
             self.skipTest("this release starts beside such a stream")
         self.first.evaluate(HALF_DECLARE)
-        self.assertIn("(vetoed)", self.muster.run("hold", self.victim.name, "--until-back", check=False).stdout)
+        self.assertIn("(vetoed)", self.muster.run("permit", self.victim.name, "--name", "test", check=False).stdout)
         until("status has the advice", lambda: "rabbitmqctl eval" in self.status())
         self.first.control("eval", re.search(r"rabbitmqctl eval '(.*?)'`", self.status())[1])
-        self.muster.run("hold", self.victim.name, "--until-back")
+        self.muster.run("permit", self.victim.name, "--name", "test")
         self.victim.kill()
         self.victim.start()
         self.victim.until_started()
@@ -386,7 +386,7 @@ class CopyTests(unittest.TestCase):
         follow()
         self.assertEqual({name: self.first.messages(name) for name in queues}, {name: ["new"] for name in queues})
         until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
-        self.muster.run("hold", self.victim.name, "--until-back", "--wait")
+        self.muster.run("permit", self.victim.name, "--name", "test", "--wait")
 
     def test_a_half_deleted_quorum_queue_ends_by_the_advice(self):
         self.first.declare(["old"])
@@ -398,7 +398,7 @@ class CopyTests(unittest.TestCase):
         self.skip_if_queue_recovers("old", f"old, delete it again at the broker {self.first.name}")
         self.assertNotIn("finish_declarations", self.status())
         self.first.control("delete_queue", "old")
-        self.muster.run("hold", self.victim.name, "--until-back", "--wait")
+        self.muster.run("permit", self.victim.name, "--name", "test", "--wait")
 
     def test_a_half_declared_quorum_queue_that_only_one_broker_knows_ends_by_the_advice(self):
         if not is_old(self.first):
@@ -408,7 +408,7 @@ class CopyTests(unittest.TestCase):
             broker.evaluate('[ets:delete(Table, {resource, <<"/">>, queue, <<"half">>}) || Table <- [rabbit_queue, rabbit_durable_queue]]')
         until("status has the advice", lambda: f"delete half at the broker {self.victim.name}" in self.status())
         self.victim.control("delete_queue", "half")
-        self.muster.run("hold", self.victim.name, "--until-back", "--wait")
+        self.muster.run("permit", self.victim.name, "--name", "test", "--wait")
 
     def test_half_declared_quorum_queues_let_a_broker_return_on_a_new_disk(self):
         for name, size in {"half": 3, "pair": 2}.items():
@@ -549,10 +549,10 @@ class CopyTests(unittest.TestCase):
         third.evaluate("ra:stop_server(quorum_queues, {'%2F_led', node()})")
         until("status says to wait", lambda: "leave it running until the other voters are back" in self.status())
         self.assertTrue(self.first.publish("led", "confirmed by two"))
-        answer = self.muster.run("hold", self.victim.name, "--until-back", "--timeout", "5m", check=False)
+        answer = self.muster.run("permit", self.victim.name, "--name", "test", "--timeout", "5m", check=False)
         self.assertEqual(answer.returncode, REFUSED, answer.stdout + answer.stderr)
         third.control("eval", until("status has the repair", lambda: re.search(r"eval '(.ra:restart_server.*?)'`", self.status()))[1])
-        self.muster.run("hold", self.victim.name, "--until-back", "--wait", "--timeout", "5m")
+        self.muster.run("permit", self.victim.name, "--name", "test", "--wait", "--timeout", "5m")
 
     def test_a_damaged_member_beside_a_crashed_rabbitmq_is_replaced_by_the_advice(self):
         self.crashes_as_leader()
@@ -586,10 +586,10 @@ class CopyTests(unittest.TestCase):
         second, third = self.cluster.brokers[1:]
         until("the others need ordinary permits", lambda: f"`muster permit {second.name} --name repair --wait" in self.status())
         until("all groups work", lambda: "lost its majority" not in self.status())
-        self.assertEqual(self.muster.run("hold", self.first.name, "--until-back", check=False).returncode, REFUSED)
+        self.assertEqual(self.muster.run("permit", self.first.name, "--name", "test", check=False).returncode, REFUSED)
 
         def relies_on_the_third():
-            answer = self.muster.run("hold", third.name, "--until-back", "--already-down", "--reason", "crash", "--timeout", "5m", check=False)
+            answer = self.muster.run("permit", third.name, "--name", "test", "--already-down", "--reason", "crash", "--timeout", "5m", check=False)
             self.assertEqual(answer.returncode, REFUSED, answer.stdout + answer.stderr)
             self.assertTrue(self.first.publish("orders", "confirmed by a crashed broker"))
         self.restarts_with_permit(second, meanwhile=relies_on_the_third)
@@ -602,7 +602,7 @@ class CopyTests(unittest.TestCase):
         until("all brokers have the message", lambda: all(each.evaluate(FILLED_COPIES) == 1 for each in self.cluster.brokers))
         # Until the other agents have seen their copies, Muster has to take the victim's for the last one.
         until("each agent has reported the stream", lambda: all(self.is_protected("events", each) for each in self.cluster.brokers))
-        until("the other copies count", lambda: self.muster.run("hold", self.victim.name, "--until-back", "--dry-run", check=False).returncode == 0)
+        until("the other copies count", lambda: self.muster.run("permit", self.victim.name, "--dry-run", check=False).returncode == 0)
 
     def test_a_coordinator_with_half_of_its_members_gets_its_majority_back(self):
         self.declares_stream()
@@ -704,10 +704,11 @@ class CopyTests(unittest.TestCase):
         self.victim.evaluate("supervisor:terminate_child(ra_systems_sup, coordination)")
         until("status names the cause", lambda: "Raft subsystem has ended" in self.status())
         self.assertNotIn("remove_member", self.status())
-        self.muster.run("hold", self.victim.name, "--until-back", "--wait")
+        self.muster.run("permit", self.victim.name, "--name", "test", "--wait")
         self.victim.kill()
         self.victim.start()
         self.victim.until_started()
+        self.muster.run("finish", self.victim.name, "--name", "test", "--settle", "0s", "--timeout", "5m")
         until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
         self.assertEqual({*self.messages("events")}, {"old"})
 

@@ -64,7 +64,7 @@ class PartitionTests(unittest.TestCase):
         return until(f"status says: {text}", lambda: text in (status := self.muster.status()) and status)
 
     def asks_to_stop(self, broker, *more):
-        return self.muster.run("hold", broker.name, "--until-back", "--timeout", "5m", "--reason", "partition", *more, check=False)
+        return self.muster.run("permit", broker.name, "--name", "test", "--timeout", "5m", "--reason", "partition", *more, check=False)
 
     def assert_refused(self, broker, text, *more):
         answer = self.asks_to_stop(broker, *more)
@@ -88,6 +88,7 @@ class PartitionTests(unittest.TestCase):
         self.stops(broker)
         broker.start()
         broker.until_started()
+        self.muster.run("finish", broker.name, "--name", "test", "--settle", "0s", "--timeout", "5m")
 
     def test_the_advice_ends_a_partition_and_loses_no_message(self):
         self.declares(self.victim, "older")
@@ -120,6 +121,7 @@ class PartitionTests(unittest.TestCase):
         self.assertTrue(may_start(self.victim.environment()))
         self.victim.start()
         self.victim.until_started()
+        self.muster.run("finish", self.victim.name, "--name", "test", "--settle", "0s", "--timeout", "5m")
         until("status is well", lambda: self.muster.run("status", check=False).returncode == 0)
         self.assertEqual([self.second.messages(name) for name in ("older", "twin")], [[self.victim.name], [self.first.name]])
 
@@ -147,7 +149,6 @@ class PartitionTests(unittest.TestCase):
         self.assertIn(f"`muster permit {self.second.name} --name repair", self.names("Mnesia has ended"))
         self.assertNotIn(f"{self.first.name}: a partition", self.names(f"{self.victim.name} suspend_listeners"))
         self.restarts_with_permit(self.second)
-        self.muster.run("finish", self.second.name, "--settle", "0s", "--timeout", "5m")
         self.assertEqual(self.second.messages("kept"), [self.second.name])
 
     def test_sides_that_a_restart_has_linked_stay_two_sides(self):

@@ -133,15 +133,16 @@ class SlowLinkTests(unittest.TestCase):
 
     def refuses_while_it_copies(self, new):
         other = next(each for each in self.running if each != new)
-        done = self.muster.run("hold", other.name, "--until-back", check=False)
+        done = self.muster.run("permit", other.name, "--name", "test", check=False)
         copied = sum(path.stat().st_size for path in (new.data / new.name / "stream").glob("*/*.segment"))
         self.assertLess(copied, COUNT * SIZE, "the link is too fast for this test")
         self.assertEqual(done.returncode, 6, done.stdout + done.stderr)
         self.assertIn("events", done.stdout + done.stderr)
 
     def restarts(self, broker):
-        self.muster.run("hold", broker.name, "--until-back", "--wait", "--timeout", f"{PATIENCE}s")
+        self.muster.run("permit", broker.name, "--name", "test", "--wait", "--timeout", f"{PATIENCE}s")
         broker.signal(signal.SIGTERM)
         broker.process.wait(PATIENCE)
         broker.start()
         broker.until_started()
+        self.muster.run("finish", broker.name, "--name", "test", "--settle", "0s", "--timeout", f"{PATIENCE}s")

@@ -80,14 +80,14 @@ class StopTests(unittest.TestCase):
         return {each["node"] for each in self.muster.events("inventoryChanged") if name in each["sentence"]}
 
     def could_stop(self, broker):
-        return self.muster.run("hold", broker.name, "--until-back", "--dry-run", check=False).returncode == 0
+        return self.muster.run("permit", broker.name, "--dry-run", check=False).returncode == 0
 
     # What operators and clients do
 
     def asks_to_stop(self, broker, *more):
-        """Asks once. A permit that the test does not use up is released at its end."""
-        self.addCleanup(self.muster.run, "release", broker.name, check=False)
-        return self.muster.run("hold", broker.name, "--until-back", "--reason", "kernel", *more, check=False)
+        """Asks once. The permit is released at the end of the test."""
+        self.addCleanup(self.muster.run, "release", broker.name, "--name", "test", check=False)
+        return self.muster.run("permit", broker.name, "--name", "test", "--reason", "kernel", *more, check=False)
 
     def assert_allowed(self, done, *names):
         self.assert_answer(done, True, names)
@@ -227,7 +227,7 @@ class StopTests(unittest.TestCase):
         self.declares(broker, "mixed")
         self.knows(broker, "mixed")
         self.assert_allowed(self.asks_to_stop(broker), "the classic queue mixed will pause")
-        self.muster.run("release", broker.name)
+        self.muster.run("release", broker.name, "--name", "test")
         self.assertTrue(broker.publish("mixed", "kept") and broker.publish("mixed", "dropped", is_persistent=False))
         self.assert_refused(self.asks_to_stop(broker), "the transient-message queue mixed would lose its data", "--risk-protected")
         self.assert_allowed(self.asks_to_stop(broker, "--risk-protected"), "the transient-message queue mixed")
@@ -282,7 +282,7 @@ class StopTests(unittest.TestCase):
         self.addCleanup(ends)
         until("there are reply queues", lambda: sum(name.startswith("reply") for name in self.muster.voters()) > 5)
         self.assert_allowed(self.asks_to_stop(self.brokers[1]))
-        self.muster.run("release", self.brokers[1].name)
+        self.muster.run("release", self.brokers[1].name, "--name", "test")
         self.upgrades(self.brokers[1:3])
 
     def upgrades(self, brokers):

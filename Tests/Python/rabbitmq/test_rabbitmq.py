@@ -73,10 +73,10 @@ class Steps(unittest.TestCase):
         """RabbitMQ's own check works in this release. It objects to a queue with one member, whose name its tools cannot print."""
         broker.declare(["одна"], size=1)
         until("the queue is known", lambda: "одна" in muster.voters())
-        answer = muster.run("hold", broker.name, "--cluster", "mq", "--until-back").stdout
+        answer = muster.run("permit", broker.name, "--cluster", "mq", "--name", "test").stdout
         self.assertIn("the quorum queue одна will pause", answer)
         self.assertIn("the classic queue classic will pause", answer)
-        self.requests(muster, "release", broker)
+        muster.run("release", broker.name, "--cluster", "mq", "--name", "test")
         broker.ask(f"queues/%2F/{name_in_url('одна')}", method="DELETE")
         until("its group is gone", lambda: "одна" not in muster.voters())
 

@@ -101,33 +101,33 @@ class Person:
             finally:
                 self.judge.changed_by_hand = time.monotonic()
 
-    def restart(self, among: list[Machine] | None = None, options: str = "--until-back") -> None:
+    def restart(self) -> None:
         """One restart, as soon as it is permitted or late."""
-        with self.permit(options, among) as machine:
+        with self.permit(self.new_name()) as machine:
             if machine:
                 self.is_over.wait(self.chance.choice((0, 0, 25)))
                 self.stop_and_start(machine)
 
     def long_work(self) -> None:
         """A stop that comes late, and a second one."""
-        with self.permit("--until-finished") as machine:
+        with self.permit(self.new_name()) as machine:
             if not machine:
                 return
             self.is_over.wait(self.chance.uniform(5, 30))
             if self.chance.random() < 0.5:
                 self.stop_and_start(machine, is_last=False)
             self.stop_and_start(machine)
-        self.insist(f"finish {self.engine.node(machine)} --settle 3s --no-wait")
+
+    def new_name(self) -> str:
+        return f"work-{self.chance.randrange(10**6)}"
 
     def repair(self, advised: str) -> None:
         """A restart with the permit that `status` has advised."""
         node = advised.split()[1]
-        options = "--name repair" + " --already-down --reason crash" * ("--already-down" in advised)
-        with self.permit(options, [self.installation.machine(node)], command="permit") as machine:
-            if not machine:
-                return
-            self.stop_and_start(machine)
-        self.insist(f"finish {node} --name repair --settle 3s --no-wait")
+        options = "--already-down --reason crash" * ("--already-down" in advised)
+        with self.permit("repair", options, [self.installation.machine(node)]) as machine:
+            if machine:
+                self.stop_and_start(machine)
 
     def upgrade(self) -> None:
         """`muster upgrade` of two nodes. Its program names the node in a file, and waits until this person has restarted it."""
@@ -160,15 +160,16 @@ class Person:
                 return
 
     @contextlib.contextmanager
-    def permit(self, kind: str, among: list[Machine] | None = None, command: str = "hold"):
-        """Gives a machine whose server Muster has permitted to stop; None after a refusal."""
+    def permit(self, name: str, options: str = "", among: list[Machine] | None = None):
+        """Gives a machine whose server Muster has permitted to stop, and finishes the permit afterwards. None after a refusal."""
         with self.installation.take(among or self.shuffled(are_members=True)) as machine:
             asked = time.monotonic()
-            if not machine or self.muster(f"{command} {self.engine.node(machine)} {kind} --for 4m --timeout 30s"):
+            if not machine or self.muster(f"permit {self.engine.node(machine)} --name {name} {options} --for 4m --timeout 30s"):
                 yield None
                 return
             self.judge.note_permit(machine.name, asked)
             yield machine
+        self.insist(f"finish {self.engine.node(machine)} --name {name} --settle 3s --no-wait")
 
     def stop_and_start(self, machine: Machine, is_last: bool = True) -> None:
         seconds, reboots = self.chance.choice((0, 5, 20)), self.chance.random() < 0.5
@@ -253,12 +254,6 @@ class Person:
                 line = line.replace("NAME", next(iter(reversed(re.findall(r"\b(?:single|replicated|stream|transient)\d+", sentence))), "NAME"))
             if line.startswith("permit "):
                 self.repair(line)
-                return
-            # The advice of released programs.
-            if line.startswith("hold ") and "--until-back" in line:
-                self.restart([self.installation.machine(line.split()[1])], "--until-back" + " --already-down --reason crash" * ("--already-down" in line))
-                for ending in re.findall(r"`muster (finish [^`]+)`", sentence):
-                    self.insist(f"{ending} --no-wait")
                 return
             self.run_advised(line, sentence)
             if line.startswith("drain ") and not self.is_over.is_set():

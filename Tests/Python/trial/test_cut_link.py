@@ -48,7 +48,7 @@ class CutLink:
     def test_the_leader_may_stop_only_while_its_followers_reach_each_other(self):
         leader = wait_for("the group has a leader", self.leader, every=2)
         one, other = (each for each in self.installation.machines if each is not leader)
-        wait_for("the leader could stop", lambda: self.hold(leader, "--dry-run").returncode == DONE, every=2)
+        wait_for("the leader could stop", lambda: self.permit(leader, "--dry-run").returncode == DONE, every=2)
 
         with self.room.partition(one, [other], is_complete=False):
             self.timeline.note("fault", f"{one} and {other} do not reach each other")
@@ -65,7 +65,7 @@ class CutLink:
             other.boot()
 
         wait_for("status names no link", lambda: not self.link_problems(), every=2)
-        answer = self.hold(leader, "--wait --timeout 5m")
+        answer = self.permit(leader, "--wait --timeout 5m")
         self.assertEqual(answer.returncode, DONE, answer.stdout + answer.stderr)
         leader.power_off()
         wait_for("the others acknowledge a write", self.writes, every=1)
@@ -81,7 +81,7 @@ class CutLink:
             return all(self.engine.node(each) in sentences for each in (one, other))
 
         wait_for("status names both followers", names_both, seconds=self.engine.link_grace + PATIENCE / 4, every=2)
-        answer = self.hold(leader)
+        answer = self.permit(leader)
         self.assertEqual(answer.returncode, REFUSED, answer.stdout + answer.stderr)
         self.assertIn("quorumAfter", answer.stdout + answer.stderr)
 
@@ -90,7 +90,7 @@ class CutLink:
         time.sleep(self.engine.link_grace)
         for _ in range(10):
             self.link_problems()
-            answer = self.hold(leader)
+            answer = self.permit(leader)
             self.assertEqual(answer.returncode, REFUSED, answer.stdout + answer.stderr)
             time.sleep(4)
 
@@ -110,8 +110,8 @@ class CutLink:
         self.timeline.note("status", " | ".join(sentences) or "no problems")
         return [each for each in sentences if "cannot reach" in each or "the network is partitioned" in each]
 
-    def hold(self, machine, options=""):
-        line = f"hold {self.engine.node(machine)} --until-back {options}"
+    def permit(self, machine, options=""):
+        line = f"permit {self.engine.node(machine)} {options}"
         answer = self.installation.muster(line, 330)
         self.timeline.note("person", f"runs `{line}`: exit {answer.returncode}: {answer.stdout} {answer.stderr}")
         return answer

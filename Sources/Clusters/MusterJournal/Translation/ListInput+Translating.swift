@@ -74,7 +74,7 @@ extension ListRequest {
         case .pause(let length): .claim(nil, lasting: length)
         case .release(let node): .release(node, id: request.permit)
         case .resume: .release(nil, id: request.permit)
-        case .holdUntilBack, .holdUntilFinished, .finish, .named: noPermits
+        case .permit, .finish, .named: noPermits
         case .promote, .demote, .transfer, .move, .cancelMove, .place, .readdress:
             onlyForRaft("a node states its role and its address when it starts")
         }

@@ -114,7 +114,6 @@ package enum ClaimObjection: Error, Hashable, Sendable {
 
     package static let onlyNamedClaims = unclear(
         "a claim with a name ends only by that name or by its id")
-    package static let severalOwners = unclear("the claims may belong to different people")
 
     static func anothersClaim(_ claim: Claim) -> Self {
         unclear("you have no claim, and that of \(claim.owner) ends only by its id")

@@ -35,7 +35,7 @@ struct PodPermits: Sendable {
         // Kubernetes stops the pod at once, so a server that is down cannot come back in between.
         overrides.append(.alreadyDown)
         let outcome = try await cluster.request(
-            .named(pod.claimName, .holdUntilFinished(node: pod.node, lasting: limit)),
+            .named(pod.claimName, .permit(node: pod.node, lasting: limit)),
             overriding: overrides,
             because: cause, isDry: isDry)
         return outcome.obstacle

@@ -88,14 +88,14 @@ extension Grant: Rights {
         return record
     }
 
-    /// A name limits a request to the claims of its sender.
+    /// A name limits a request to the claims of its sender. A new permit always has one.
     private func isAboutOwnPermit(_ request: Request) -> Bool {
         guard owner.role == .machine, request.overrides.isEmpty, request.riskedGroups.isEmpty else {
             return false
         }
         switch request.action {
-        case .named(_, .holdUntilFinished(let node, _)), .named(_, .finish(let node, _, _)),
-            .named(_, .release(let node)):
+        case .permit(let node, _), .named(_, .permit(let node, _)),
+            .named(_, .finish(let node, _, _)), .named(_, .release(let node)):
             return node == NodeID(unchecked: owner.name.text)
         default: return false
         }

@@ -164,9 +164,7 @@ struct NodeWords {
     private func permitted(_ permit: Permit) -> Wording {
         let (words, owner) = (PermitWords(of: node), permit.claim.owner)
         let finish = Remedy(
-            permit.ending == .finished
-                ? "when the work on \(node) is done, \(owner) runs"
-                : "Muster can miss the restart of a server that hung or was down. If \(node) has restarted and this stays, \(owner) runs",
+            "when the work on \(node) is done, \(owner) runs",
             words.finish(permit, of: context.named))
         let release = Remedy(
             "if \(owner) will not stop \(node) any more, run",

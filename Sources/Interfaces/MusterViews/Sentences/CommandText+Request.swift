@@ -60,14 +60,9 @@ extension CommandText {
             ("replace", [node.text], newcomer.map { ["--with", $0.text] } ?? [])
         case .cancel(let node): ("cancel", [node.text], [])
         case .extend(let node, let by): ("extend", [node.text], ["--by", time(by)])
-        case .named(let name, .holdUntilFinished(let node, let lasting)):
-            ("permit", [node.text], ["--name", name.text, "--for", time(lasting)])
         case .named(let name, let action):
             (words(action).0, words(action).1, ["--name", name.text] + words(action).2)
-        case .holdUntilBack(let node, let lasting):
-            ("hold", [node.text], ["--until-back", "--for", time(lasting)])
-        case .holdUntilFinished(let node, let lasting):
-            ("hold", [node.text], ["--until-finished", "--for", time(lasting)])
+        case .permit(let node, let lasting): ("permit", [node.text], ["--for", time(lasting)])
         case .finish(let node, let settling, let needsBoot):
             (
                 "finish", [node.text],

@@ -55,11 +55,8 @@ extension Messages {
             "replace \(node.text)" + (newcomer.map { " with \($0.text)" } ?? "")
         case .cancel(let node): "cancel the change of \(node.text)"
         case .extend(let node, let by): "postpone the removal of \(node.text) by \(length(by))"
-        case .named(let name, .holdUntilFinished(let node, _)):
-            "permit the stop of \(node.text) (\(name.text))"
         case .named(let name, let action): "\(asked(action)) (\(name.text))"
-        case .holdUntilBack(let node, _): "hold \(node.text) until it is back"
-        case .holdUntilFinished(let node, _): "hold \(node.text) until the work on it is finished"
+        case .permit(let node, _): "permit the stop of \(node.text)"
         case .finish(let node, _, _): "finish the work on \(node.text)"
         case .hold(let node, let lasting): "hold \(node.text) for \(length(lasting))"
         case .release(let node): "release \(node.text)"

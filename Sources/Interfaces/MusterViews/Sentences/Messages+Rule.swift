@@ -113,7 +113,7 @@ extension Messages {
             "a permit ends when no further stop can be its owner's, and the node is healthy; rule 7.13"
         case .released(_, .back, _): "a hold until back ends when the node has caught up again"
         case .released(_, .diskLost, _):
-            "a hold until back does not delay the repair of a lost disk"
+            "a finished permit does not delay the repair of a lost disk"
         case .released(_, .expired, _), .holdEnded(_, _, .expired): expiryRule
         case .holdEnded: nil
         case .matchNoted:

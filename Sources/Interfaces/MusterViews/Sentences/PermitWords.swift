@@ -20,15 +20,6 @@ package struct PermitWords {
         if grant.unchecked == PermitGrant.recordedAgain {
             return (parts + [PermitGrant.recordedAgain]).joined(separator: "; ")
         }
-        if permit.ending == .back && grant.run == nil {
-            parts.append(
-                "its server is not seen running now, so its next start does not end the permit; if you "
-                    + "only start it, run `\(command("finish", permit))` afterwards")
-        } else if permit.ending == .back, grant.run?.serverStart == nil, grant.run?.process == nil {
-            parts.append(
-                "its server does not tell when it has started, so Muster can miss a quick restart; "
-                    + "if the permit stays after that, run `\(command("finish", permit))`")
-        }
         if !grant.harms.isEmpty { parts.append(grant.harms.sentence) }
         parts.append(
             grant.unchecked.map { "Muster's proof has decided alone, because \($0)" }
@@ -94,13 +85,7 @@ package struct PermitWords {
                 ? "is healthy" : "has been healthy for \(Messages.length(finish.settling))"
             return "when \(boot)the node \(health)"
         }
-        if permit.ending == .finished { return "after its owner has finished" }
-        if permit.stopsAwaited > 1 {
-            return
-                "when the node has restarted \(permit.stopsAwaited) times, once for each owner of a permit"
-        }
-        let isUsed = permit.stopsAwaited == 0 && permit.lastStop != nil
-        return isUsed ? "when the node has caught up" : "when the node has restarted and caught up"
+        return "after its owner has finished"
     }
 }
 

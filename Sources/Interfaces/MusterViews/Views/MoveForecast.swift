@@ -114,7 +114,7 @@ extension Request.Action {
         case .configure, .remove, .drain, .release, .move, .place, .approve, .resume: true
         case .named(_, let action): action.canMoveReplicas
         case .add, .promote, .demote, .transfer, .replace, .cancel, .cancelMove, .extend, .hold,
-            .holdUntilBack, .holdUntilFinished, .finish,
+            .permit, .finish,
             .pause, .retry,
             .adopt, .forget, .readdress:
             false

@@ -65,7 +65,7 @@ extension RequestOutcome {
             return JoinObstacle(ofAdmitted: node, in: state)?.sentence
         case .add, .replace, .approve, .retry:
             return changes.compactMap { JoinObstacle(of: $0, in: state, evidence) }.first?.sentence
-        case .holdUntilBack(let node, _), .holdUntilFinished(let node, _):
+        case .permit(let node, _):
             guard request.risks.isEmpty,
                 case .reported(let problem) = StartRisk(of: node, in: state)
             else { return nil }

@@ -121,6 +121,9 @@ extension RequestOutcome {
         .init("permit", "the id of the permit that was granted", .hidden) {
             $0.isDry ? nil : $0.grant?.permit.id
         },
+        .init("name", "the name of that permit, for `finish` and `release`", .hidden) {
+            $0.isDry ? nil : $0.grant?.permit.claim.name
+        },
         .init("request", "the id of the request") { $0.request.id },
         .init("seq", "the newest decision about the request", title: "decision") { $0.sequence },
         .init("at", "the time of that decision", .hidden) { $0.at },
@@ -149,9 +152,9 @@ extension RequestOutcome {
 
     /// The name that `--as` has given to a request for a permit. Without it, an advised command would ask
     /// for another owner.
-    private var claimedOwner: Principal? {
+    var claimedOwner: Principal? {
         switch request.action {
-        case .holdUntilBack, .holdUntilFinished, .named:
+        case .permit, .named:
             guard let sender = request.sender, !sender.isAuthenticated else { return nil }
             return sender.account == request.principal.text ? nil : request.principal
         default: return nil

@@ -159,6 +159,9 @@ package struct RequestOutcome: ResultObject {
                 "Muster has accepted \(node), which has no replica yet. Its server joins the others when it gets the first one; "
                 + "`\(placement)` shows what moves next"
         }
+        if word == .completed, case .permit(let node, _) = request.action {
+            background = wordsOnChosenName(ofPermitFor: node)
+        }
         guard let evidence else { return }
         if let group = refusal?.group, state.groups[group] != nil {
             let health = state.inspection(evidence: evidence, at: moment).health(of: group)
@@ -179,6 +182,16 @@ package struct RequestOutcome: ResultObject {
         if let node = request.action.node {
             about = Messages.silence(of: node, state, evidence, at: moment)
         }
+    }
+
+    /// Tells the owner of a permit the name that Muster has given to it.
+    private func wordsOnChosenName(ofPermitFor node: NodeID) -> String? {
+        guard let name = grant?.permit.claim.name else { return nil }
+        let owner = claimedOwner.map { ["--as", $0.text] } ?? []
+        let finish = CommandText(
+            "finish", node.text, options: ["--name", name.text] + owner,
+            of: namesCluster ? cluster : nil)
+        return "the permit has the name \(name.text); after the work, run `\(finish)`"
     }
 
     /// Whether it is refused for a reason that the next reports will not end.

@@ -113,7 +113,9 @@ enum PublishLines {
             try json.read(line, .input) { root throws(JSONReadError) in
                 var object = try root.object()
                 let name = try object.required("type").string()
-                guard let data = object.member("data"), let type = MessageType(name: name) else {
+                guard let data = object.member("data"), let type = MessageType(name: name),
+                    !type.isOld
+                else {
                     return
                 }
                 found = (name, unknown.find(in: data, of: type))

@@ -16,45 +16,16 @@ extension RequestCommands {
             node need --held.
 
             A hold with --name ends only by that name, its id or its time. To stop a node, ask for a \
-            `permit` instead. --until-back and --until-finished ask for a permit without a name.
+            `permit` instead.
             """,
         examples: [
             .init("hold n3 --name new-disk --for 30m", "protect n3 for half an hour"),
             .init("hold n3 --dry-run", "check whether the groups work without n3"),
         ],
         options: [
-            RequestOptions.name, lasting, RequestOptions.untilBack, RequestOptions.untilFinished,
-            RequestOptions.wait,
-            RequestOptions.protected, RequestOptions.riskGroup, RequestOptions.alreadyDown,
+            RequestOptions.name, lasting, RequestOptions.protected, RequestOptions.riskGroup,
         ]
-    ) { call in
-        let endings = [
-            RequestOptions.untilBack.name, RequestOptions.untilFinished.name,
-        ].filter(call.flag)
-        guard let ending = endings.first else {
-            for option in [RequestOptions.wait, RequestOptions.alreadyDown]
-            where call.flag(option.name) {
-                throw CommandError.usage("--\(option.name) needs --until-back or --until-finished")
-            }
-            return try nodes(call).map { .hold(node: $0, lasting: length(call)) }
-        }
-        if endings.count > 1 {
-            throw CommandError.usage("--until-back and --until-finished exclude each other")
-        }
-        if call.flag("no-wait") {
-            throw CommandError.usage("--\(ending) needs the answer", advice: "omit --no-wait")
-        }
-        if ending == RequestOptions.untilBack.name {
-            call.context.note(
-                "warning: any restart of the server ends this permit, also one that is not yours; the command `permit` is safe from that"
-            )
-        }
-        return try nodes(call).map {
-            ending == RequestOptions.untilBack.name
-                ? .holdUntilBack(node: $0, lasting: length(call))
-                : .holdUntilFinished(node: $0, lasting: length(call))
-        }
-    }
+    ) { call in try nodes(call).map { .hold(node: $0, lasting: length(call)) } }
 
     static let permit = command(
         "permit", "ask whether a node may stop, and reserve that for a piece of work",
@@ -63,23 +34,22 @@ extension RequestCommands {
             with the same name or --for has passed. The proof uses only reports that are newer \
             than the request, and the engine's own check must agree. This needs no policy.
 
-            Asking again under the same name renews the permit, and never shortens it.
+            Without --name, the permit gets the id of the request as its name, and the command \
+            prints it. Asking again under the same name renews the permit, and never shortens it.
             """,
-        examples: [.init("permit n3 --name ticket-4711 --wait", "wait until n3 may stop")],
+        examples: [
+            .init("permit n3 --name ticket-4711 --wait", "wait until n3 may stop"),
+            .init("permit n3 --wait -o name", "let Muster choose the name, and print only that"),
+        ],
         options: [
             RequestOptions.name, lasting, RequestOptions.wait, RequestOptions.protected,
             RequestOptions.riskGroup, RequestOptions.alreadyDown,
         ]
     ) { call in
-        if call.text(RequestOptions.name.name) == nil {
-            throw CommandError.usage(
-                "--name is missing",
-                advice: "name this piece of work, for example --name ticket-4711")
-        }
         if call.flag("no-wait") {
             throw CommandError.usage("a permit needs the answer", advice: "omit --no-wait")
         }
-        return try nodes(call).map { .holdUntilFinished(node: $0, lasting: length(call)) }
+        return try nodes(call).map { .permit(node: $0, lasting: length(call)) }
     }
 
     static let finish = command(
@@ -115,9 +85,9 @@ extension RequestCommands {
             With --name, this ends your claims of that name at once. --claim ends anybody's claim. Muster \
             then lets other nodes stop, so make sure that nobody is still going to stop this one.
 
-            Without either, it ends only your own claims without a name. If you have none, it lists the \
-            claims with their ids. In a list of members, a drain is such a claim. In a Raft cluster, a \
-            drain has no owner, and ends too.
+            Without either, it ends only your own hold without a name, and never a permit. If you \
+            have none, it lists the claims with their ids. In a list of members, a drain ends like such a \
+            hold. In a Raft cluster, a drain has no owner, and ends too.
             """,
         examples: [
             .init("release n3 --name ticket-4711", "give that work up"),

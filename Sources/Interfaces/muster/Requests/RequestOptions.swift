@@ -65,16 +65,9 @@ enum RequestOptions {
     static let reboots = CommandOption(
         flag: "reboots", summary: "also wait until the machine of the node has rebooted")
 
-    static let untilBack = CommandOption(
-        flag: "until-back",
-        summary: "ask for a permit to stop the node once; it ends when the node has caught up again"
-    )
-    static let untilFinished = CommandOption(
-        flag: "until-finished",
-        summary: "ask for a permit to stop the node any number of times, until you finish it")
     static let wait = CommandOption(
         flag: "wait",
-        summary: "with a permit: ask until the node may stop, for an hour or for --timeout")
+        summary: "ask until the node may stop, for an hour or for --timeout")
 
     /// How long the command waits for its turn to get a permit: an hour, unless a timeout is given.
     static func patience(of call: Invocation) -> Duration {
@@ -132,7 +125,7 @@ enum RequestOptions {
         if given.contains(claim.name) {
             request.permit = try call.name(option: claim.name) ?? request.permit
         }
-        if request.permit != nil, request.action.claimName != nil {
+        if request.permit != nil, request.action.givenName != nil {
             throw CommandError.usage("give the name of a claim or its id, but not both")
         }
         return request
@@ -143,10 +136,6 @@ enum RequestOptions {
         guard call.command.options.contains(where: { $0.name == name.name }),
             let text = call.text(name.name)
         else { return action }
-        if case .holdUntilBack = action {
-            throw CommandError.usage(
-                "--until-back takes no name", advice: "use the commands `permit` and `finish`")
-        }
         return .named(try call.name(text, "--name"), action)
     }
 

@@ -34,7 +34,7 @@ struct UpgradeJournal {
         request(
             .named(
                 RequestID(unchecked: "\(namePrefix)\(run)"),
-                .holdUntilFinished(node: node, lasting: lasting)))
+                .permit(node: node, lasting: lasting)))
     }
 
     private var namePrefix: String { "upgrade-\(id.text)@" }

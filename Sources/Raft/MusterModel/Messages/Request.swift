@@ -24,7 +24,7 @@ package struct Request: Hashable, Sendable {
         package var machine: String
         /// Whether the process has checked that the principal asks. Otherwise the name is claimed.
         package var isAuthenticated: Bool
-        /// Its session, which tells two shells of one user apart; nil if it does not say.
+        /// Only stored requests and permits have it. No rule reads it.
         package var session: UInt32?
         /// Who has become its user with sudo; nil if nobody has.
         package var sudoUser: Principal?
@@ -56,13 +56,11 @@ package struct Request: Hashable, Sendable {
         case extend(node: NodeID, by: Duration)
         /// Hold the node for maintenance.
         case hold(node: NodeID, lasting: Duration)
-        /// Allow the node to stop, and hold it until it is back.
-        case holdUntilBack(node: NodeID, lasting: Duration)
         /// Allow the node to stop, and hold it until the work on it is finished.
-        case holdUntilFinished(node: NodeID, lasting: Duration)
+        case permit(node: NodeID, lasting: Duration)
         /// End one's own permit, when the node has been healthy for the settling time.
         case finish(node: NodeID, settling: Duration, needsBoot: Bool)
-        /// End the hold, the drain and permits of the node (rule 7.13), or only the permit that the request names.
+        /// End one's own hold and the drain of the node (rule 7.15), or only the claim that the request names.
         case release(node: NodeID)
         /// Move the replicas of a node to other nodes. It stays in the cluster.
         case drain(node: NodeID)
@@ -86,7 +84,7 @@ package struct Request: Hashable, Sendable {
         case adopt(node: NodeID?)
         /// Hide a node that is gone; nil: the whole cluster.
         case forget(node: NodeID?)
-        /// `hold`, `holdUntilFinished`, `finish`, `release`, `pause` or `resume` for the claim with this name.
+        /// `hold`, `permit`, `finish`, `release`, `pause` or `resume` for the claim with this name.
         indirect case named(RequestID, Action)
     }
 
@@ -116,6 +114,9 @@ package struct Request: Hashable, Sendable {
         self.action = action
     }
 
+    /// The name of its claim; nil if it has none. A permit always has one: by default, the id of the request.
+    package var claimName: RequestID? { action.givenName ?? (action.asksForPermit ? id : nil) }
+
     /// The default validity of a request.
     package static let validityDefault: Duration = .seconds(60)
 }
@@ -128,7 +129,7 @@ extension Request.Action {
         case .add(let node, _, _, _), .remove(let node), .cancel(let node), .extend(let node, _),
             .promote(let node), .demote(let node), .transfer(_, let node), .replace(let node, _),
             .hold(let node, _), .release(let node), .retry(let node), .drain(let node),
-            .move(_, let node, _), .holdUntilBack(let node, _), .holdUntilFinished(let node, _),
+            .move(_, let node, _), .permit(let node, _),
             .finish(let node, _, _), .readdress(let node):
             node
         case .adopt(let node), .forget(let node): node
@@ -136,8 +137,8 @@ extension Request.Action {
         }
     }
 
-    /// The name of its claim; nil if it has none.
-    package var claimName: RequestID? { if case .named(let name, _) = self { name } else { nil } }
+    /// The name that the sender has given to its claim; nil if there is none.
+    package var givenName: RequestID? { if case .named(let name, _) = self { name } else { nil } }
 
     /// The same action without the name of a claim.
     package var unnamed: Self { if case .named(_, let action) = self { action } else { self } }
@@ -148,7 +149,7 @@ extension Request.Action {
     /// Whether it asks for a permit to stop its node.
     package var asksForPermit: Bool {
         switch self {
-        case .holdUntilBack, .holdUntilFinished: true
+        case .permit: true
         case .named(_, let action): action.asksForPermit
         case .configure, .add, .remove, .cancel, .promote, .demote, .transfer, .replace, .extend,
             .hold, .finish, .release, .drain, .move, .cancelMove, .place, .pause, .resume, .retry,

@@ -14,6 +14,11 @@ extension Refusal {
         .copyStalled, .init("4.7", "a copy without progress is ended", \Policy.copyLimit)
     ) { (_, node: NodeID) in "the copy to \(node) made no progress" }
 
+    static let severalPermits = RefusalReason(.wrongPermit, .permitOwner) {
+        (_, node: NodeID, count: Int, ids: String) in
+        "you have \(count) permits of \(node); name one with --permit: \(ids)"
+    }
+
     /// The kind of change in a refusal `busy`, for a cancelled removal.
     fileprivate static let cancelled = "cancelled"
 

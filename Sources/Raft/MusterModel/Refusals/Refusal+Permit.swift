@@ -1,7 +1,7 @@
 // Why a permit is not granted, or a request about one is refused.
 
 extension MembershipRule {
-    fileprivate static let owner = Self(
+    static let permitOwner = Self(
         "7.13", "a permit belongs to its owner, and others can only release it")
     fileprivate static let claims = Self(
         "7.13", "a request changes only the claim that it clearly means")
@@ -30,15 +30,10 @@ extension Refusal {
             ?? "\(node) has no permit of yours; it has ended, or was never granted"
     }
 
-    /// The number is that of the permits which the request may mean.
-    package static let anothersPermit = RefusalReason(.wrongPermit, .owner) {
+    /// The number is 1. It tells this reason from the others with its code.
+    package static let anothersPermit = RefusalReason(.wrongPermit, .permitOwner) {
         (_, node: NodeID, _: Int, owner: String) in
         "this permit of \(node) belongs to \(owner); if that owner will not stop the node any more, release the permit by its id"
-    }
-
-    package static let severalPermits = RefusalReason(.wrongPermit, .owner) {
-        (_, node: NodeID, count: Int, ids: String) in
-        "you have \(count) permits of \(node); name one with --permit: \(ids)"
     }
 
     package static let nameTaken = RefusalReason(.nameTaken, .claims) {

@@ -29,19 +29,12 @@ extension ClusterState {
     }
 }
 
-extension Claim {
-    /// Whether the request comes from its owner.
-    package func isOwned(bySenderOf request: Request) -> Bool {
-        request.order.owns(self)
-    }
-}
-
 extension Request {
     /// The request as the rules for holds and pauses see it.
     package var order: ClaimOrder {
         ClaimOrder(
             id: id, principal: principal, sudoUser: sender?.sudoUser, reason: reason,
-            name: action.claimName)
+            name: claimName)
     }
 }
 

@@ -1,15 +1,16 @@
-/// One owner's permission to stop a node (rule 7.11). The node counts as away while it has one.
+/// One owner's permission to stop a node any number of times (rule 7.11). The node counts as away while it has one.
 package struct Permit: Hashable, Sendable {
     /// The id of the request that got it.
     package var id: RequestID
     /// When it was granted, when it expires, and its owner.
     package var claim: Claim
-    package var ending: Ending
+    /// Only a stored permit has another ending than `finished`, and no rule reads it.
+    package var ending = Ending.finished
     /// The process that asked for it; nil if the request did not say.
     package var sender: Request.Sender?
     /// The decision that granted it.
     package var granted = SequenceNumber(0)
-    /// How many more stops of the server use it up. `Permits` explains the count.
+    /// The count of an old permit for one restart. No rule reads it.
     package var stopsAwaited: UInt32 = 0
     /// When Muster last saw the server stop; nil if it has not since the grant.
     package var lastStop: Timestamp?
@@ -19,14 +20,6 @@ package struct Permit: Hashable, Sendable {
     package var finish: Finish?
     /// Whether it has taken the place of a permit with the same name.
     package var isRenewal = false
-
-    /// What ends a permit before it expires.
-    package enum Ending: String, CaseIterable, Hashable, Sendable {
-        /// The node has stopped after the grant, and has caught up again.
-        case back
-        /// Its owner has said that the work is finished, and the node is healthy after that.
-        case finished
-    }
 
     /// The owner's word that the work is finished.
     package struct Finish: Hashable, Sendable {
@@ -64,17 +57,10 @@ package struct Permit: Hashable, Sendable {
         case unsteady
     }
 
-    package init(id: RequestID, claim: Claim, ending: Ending) {
+    package init(id: RequestID, claim: Claim) {
         self.id = id
         self.claim = claim
-        self.ending = ending
     }
-
-    /// Whether its owner's word ends it, so that its owner may stop the node any number of times.
-    package var endsByWord: Bool { ending == .finished || finish != nil }
-
-    /// Whether it ends by itself, and the stop for that is still to come.
-    package var awaitsStop: Bool { !endsByWord && stopsAwaited > 0 }
 }
 
 /// A new permit, with what its owner is told.

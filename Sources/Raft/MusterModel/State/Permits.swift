@@ -1,15 +1,7 @@
-/// The permits of one node, and the count of the stops that use them up (rule 7.11).
+/// The permits of one node, and what Muster has seen of its server meanwhile (rule 7.11).
 ///
-/// Muster sees that a server stops, but not who has stopped it. So it never ends one owner's permit
-/// for a stop that may have been another's:
-///
-/// - Permits that end by themselves wait for as many stops as they have owners, and end together.
-/// - No stop counts while somebody works on the node who may restart it any number of times. That is
-///   the owner of an ordinary hold, or of a permit that ends by its owner's word.
-///
-/// For example, Ann and Bob both have a permit `--until-back`, and each awaits two stops. Ann
-/// restarts the node, and both await one. Either Bob restarts it too, or he releases his permit. In
-/// that case Ann's permit still awaits one stop, because the first one may have been Bob's.
+/// Muster sees that a server stops, but not who has stopped it. So a stop ends no permit. It only starts
+/// the settling time again.
 package struct Permits: Hashable, Sendable {
     /// The oldest first.
     package var all: [Permit] = []
@@ -28,47 +20,22 @@ package struct Permits: Hashable, Sendable {
 
     /// Adds a permit.
     package mutating func grant(_ grant: PermitGrant) {
-        var permit = grant.permit
-        if permit.ending == .back {
-            permit.stopsAwaited = (all.filter(\.awaitsStop).map(\.stopsAwaited).max() ?? 0) + 1
-            for place in all.indices where all[place].awaitsStop {
-                all[place].stopsAwaited = permit.stopsAwaited
-            }
-        }
-        all.append(permit)
-        (run, watchedSince) = (grant.run, permit.claim.since)
+        all.append(grant.permit)
+        (run, watchedSince) = (grant.run, grant.permit.claim.since)
     }
 
     /// Notes the end of the server's run.
-    ///
-    /// - Parameter isHeld: whether the node has an ordinary hold.
-    package mutating func noteStop(at moment: Timestamp, isHeld: Bool) {
-        let counts = !isHeld && !all.contains(where: \.endsByWord)
+    package mutating func noteStop(at moment: Timestamp) {
         for place in all.indices {
-            if counts && all[place].awaitsStop {
-                all[place].stopsAwaited -=
-                    1
-            }
             all[place].lastStop = moment
             all[place].finish?.steadySince = nil
         }
         run = nil
     }
 
-    /// Notes that somebody's hold or permit has ended before the node was seen back. A stop that is not
-    /// seen yet may be theirs, so the others wait for the end of a later run.
-    package mutating func noteDeparture(at moment: Timestamp) {
-        guard all.contains(where: \.awaitsStop) else { return }
-        (run, watchedSince) = (nil, moment)
-        for place in all.indices { all[place].finish?.steadySince = nil }
-    }
-
     /// Replaces the permit with this id; nil ends it.
     package mutating func replace(_ id: RequestID, with permit: Permit?) {
         all = all.compactMap { $0.id == id ? permit : $0 }
-        // No owner has more than one stop.
-        let owners = UInt32(all.count(where: \.awaitsStop))
-        for place in all.indices { all[place].stopsAwaited = min(all[place].stopsAwaited, owners) }
     }
 }
 

@@ -8,7 +8,8 @@ extension MessageType {
         + Command.Action.cases.values.map { MessageType($0) }
         + [member, snapshot, checkpoint, manager, quarantined]
 
-    private static let names = JSONWords<Self>(all.map { ($0.name, $0) })
+    private static let names = JSONWords<Self>(
+        (all + OldRequestType.allCases.map(\.messageType)).map { ($0.name, $0) })
 
     /// The type with this name; nil if there is none.
     package init?(name: String) {

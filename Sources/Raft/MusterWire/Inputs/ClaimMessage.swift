@@ -27,7 +27,7 @@ struct ClaimMessage {
         self.name = name
         node = action.node
         switch action {
-        case .holdUntilFinished(_, let length): (onNode, lasting) = (.permit, length)
+        case .permit(_, let length): (onNode, lasting) = (.permit, length)
         case .hold(_, let length): (onNode, lasting) = (.hold, length)
         case .finish(_, let time, let boot): (onNode, settling, needsBoot) = (.finish, time, boot)
         case .pause(let length): (onCluster, lasting) = (.pause, length)
@@ -42,7 +42,7 @@ struct ClaimMessage {
         let lasting = lasting ?? Claim.lengthDefault
         guard let node else { return onCluster == .pause ? .pause(lasting: lasting) : .resume }
         return switch onNode {
-        case .permit: .holdUntilFinished(node: node, lasting: lasting)
+        case .permit: .permit(node: node, lasting: lasting)
         case .hold: .hold(node: node, lasting: lasting)
         case .finish:
             .finish(

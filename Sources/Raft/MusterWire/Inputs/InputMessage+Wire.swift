@@ -6,7 +6,11 @@ extension InputMessage {
         _ type: MessageType, on topic: Topic, reading value: JSONValue
     ) throws(JSONReadError) {
         guard let content = Content(zero: type, on: topic) else {
-            throw value.invalid("messages of the type \(type.name) are no inputs")
+            guard let old = OldRequestType(rawValue: type.name) else {
+                throw value.invalid("messages of the type \(type.name) are no inputs")
+            }
+            try self.init(.request(.zero(old.zero)), reading: value)
+            return
         }
         guard let short = ShortForm(of: content), short.isForm(of: try value.object()) else {
             try self.init(content, reading: value)

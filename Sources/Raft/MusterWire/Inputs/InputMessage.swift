@@ -50,9 +50,11 @@ package struct InputMessage: Hashable, Sendable {
         return outgoing(event)
     }
 
-    /// The same with the attributes of an event of its type.
+    /// The same with the attributes of an event, which may have an old name for the type.
     package func outgoing(_ event: CloudEvent) -> OutgoingRecord {
-        OutgoingRecord(
+        var event = event
+        event.type = type.name
+        return OutgoingRecord(
             topic: topic, cluster: cluster, key: Array(cluster.text.utf8), headers: event.headers,
             value: json)
     }

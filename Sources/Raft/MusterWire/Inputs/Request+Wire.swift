@@ -45,7 +45,7 @@ extension Request.Sender: WireObject {
             "authenticated", &isAuthenticated, default: false,
             "Whether it has checked that the principal asks.")
         try field(
-            "session", &session, "Its session, which tells two shells of one user apart.")
+            "session", &session, "Only from earlier releases; it has no effect.")
         try field("sudoUser", &sudoUser, "Who has become its user with sudo.")
     }
 }
@@ -63,12 +63,19 @@ extension Request.Action: WireUnion {
         .release(node: .zero), .pause(lasting: Claim.lengthDefault), .resume,
         .retry(node: .zero), .approve(.zero), .adopt(node: nil), .forget(node: nil),
         .drain(node: .zero), .move(group: .zero, from: .zero, to: .zero), .place,
-        .cancelMove(group: .zero), .holdUntilBack(node: .zero, lasting: Claim.lengthDefault),
-        .holdUntilFinished(node: .zero, lasting: Claim.lengthDefault),
+        .cancelMove(group: .zero), .permit(node: .zero, lasting: Claim.lengthDefault),
         .finish(node: .zero, settling: Permit.Finish.settlingDefault, needsBoot: false),
         .readdress(node: .zero), .configure(.choosingMemberList),
         .named(.zero, .release(node: .zero)), .named(.zero, .resume),
     ])
+
+    package static func zero(for object: inout JSONObject) throws(JSONReadError) -> Self {
+        let type = try object.required("type")
+        guard let old = OldRequestType(rawValue: try type.string()) else {
+            return try type.word(cases)
+        }
+        return old.zero
+    }
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         switch self {
@@ -92,7 +99,7 @@ extension Request.Action: WireUnion {
         case .add, .remove, .replace, .adopt, .forget: try visitMembers(&field)
         case .promote, .demote, .transfer, .cancel, .extend, .retry: try visitChange(&field)
         case .drain, .move, .cancelMove, .place: try visitPlacement(&field)
-        case .hold, .holdUntilBack, .holdUntilFinished, .finish, .release: try visitHold(&field)
+        case .hold, .permit, .finish, .release: try visitHold(&field)
         case .pause(var duration):
             field.kind(
                 "muster.pauseRequested.v1",
@@ -123,24 +130,18 @@ extension Request.Action: WireUnion {
                 "Hold a node for maintenance: automation ignores it until the time is over.")
             try field("lasting", keeping: &duration, "The duration, at most 86,400,000.")
             field.set(&self, to: .hold(node: node, lasting: duration))
-        case .holdUntilBack(var node, var duration):
-            try field.kind(
-                "muster.holdUntilBackRequested.v1", &node,
-                "Allow a node to stop, and hold it until it has been away and has caught up.")
-            try field("lasting", keeping: &duration, "The longest duration, at most 86,400,000.")
-            field.set(&self, to: .holdUntilBack(node: node, lasting: duration))
         case .release(var node):
             try field.kind(
                 "muster.releaseRequested.v1", &node,
                 "End the hold of a node, and use it for replicas again.")
             field.set(&self, to: .release(node: node))
-        case .holdUntilFinished(var node, var duration):
+        case .permit(var node, var duration):
             try field.kind(
-                "muster.holdUntilFinishedRequested.v1", &node,
-                "Allow a node to stop, and hold it until the same principal says that the work is finished."
+                "muster.permitRequested.v1", &node,
+                "Allow a node to stop until the work on it is finished. Without a name, the permit has the id of the request as its name."
             )
             try field("lasting", keeping: &duration, "The longest duration, at most 86,400,000.")
-            field.set(&self, to: .holdUntilFinished(node: node, lasting: duration))
+            field.set(&self, to: .permit(node: node, lasting: duration))
         case .finish(var node, var settling, var needsBoot):
             try field.kind(
                 "muster.finishRequested.v1", &node,

@@ -2,17 +2,19 @@ package import MusterModel
 
 extension Permit: WireObject {
     package static let shape = SchemaShape("permit", "One owner's permission to stop a node.")
-    package static var zero: Self { Self(id: .zero, claim: .zero, ending: .back) }
+    package static var zero: Self { Self(id: .zero, claim: .zero) }
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try field("id", &id, "The id of the request that got it.")
         try claim.visit(&field)
         try field(
             "ending", &ending,
-            "Whether it ends when the node is back, or when its owner has finished.")
+            "Always finished. Earlier releases wrote back for a permit that a restart ended.")
         try field("sender", &sender, "The process that asked for it.")
         try field("granted", &granted, "The seq of the decision that granted it.")
-        try field("stopsAwaited", &stopsAwaited, default: 0, "How many more stops use it up.")
+        try field(
+            "stopsAwaited", &stopsAwaited, default: 0, "Only for the ending back; it has no effect."
+        )
         try field(
             "lastStop", &lastStop, "When the server was last seen to stop; absent if it was not.")
         try field(

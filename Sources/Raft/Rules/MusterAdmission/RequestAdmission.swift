@@ -30,7 +30,7 @@ package struct RequestAdmission: RuleComponent {
     /// reported instead.
     package func refusalIfAboutHeldNode(_ request: Request) -> Refusal? {
         switch request.action {
-        case .hold, .holdUntilBack, .holdUntilFinished, .finish, .release, .readdress, .named:
+        case .hold, .permit, .finish, .release, .readdress, .named:
             return nil
         case .extend where request.permit != nil: return nil
         default: break

@@ -106,12 +106,8 @@ struct RequestDispatcher: ComponentWithAllocator {
             return try withCompletion(moves.eventsCancellingMove(request, of: group).all)
         case .place: return try withCompletion(moves.eventsStartingDueMoves(request))
         // Requests about permits, holds and pauses.
-        case .holdUntilBack(let node, let length):
-            return try withCompletion(
-                permitRequest(of: node).eventsGrantingPermit(until: .back, for: length))
-        case .holdUntilFinished(let node, let length):
-            return try withCompletion(
-                permitRequest(of: node).eventsGrantingPermit(until: .finished, for: length))
+        case .permit(let node, let length):
+            return try withCompletion(permitRequest(of: node).eventsGrantingPermit(for: length))
         case .extend(let node, let delay):
             return try withCompletion(permitRequest(of: node).eventsExtendingPermit(by: delay))
         case .finish(let node, let settling, let needsBoot):

@@ -4,10 +4,10 @@ package import MusterModel
 import MusterState
 package import MusterVerdicts
 
-/// Rule 7.13: which permit, hold or pause does a request begin, renew or end?
+/// Rules 7.13 and 7.15: which permit, hold or pause does a request begin, renew or end?
 ///
 /// `ClaimOrder` has the rules for holds and pauses. This type adds permits, and the requests that wait for
-/// evidence. `UnnamedClaims` does the same for requests without a name.
+/// evidence.
 package struct ClaimRequest: RuleComponent {
     package let situation: Situation
     private let request: Request
@@ -17,10 +17,9 @@ package struct ClaimRequest: RuleComponent {
         self.request = request
     }
 
-    private var name: RequestID? { request.action.claimName }
+    private var name: RequestID? { request.claimName }
     /// Nil for a pause.
     private var node: NodeID? { request.action.node }
-    private var unnamed: UnnamedClaims { UnnamedClaims(situation, request) }
     private var claimsWithName: [LiveClaim] {
         cluster.claims(on: node).filter { name != nil && $0.claim.name == name }
     }
@@ -57,10 +56,6 @@ package struct ClaimRequest: RuleComponent {
         }
     }
 
-    func renews(_ permit: Permit) -> Bool {
-        name == nil ? unnamed.renews(permit) : permit.claim.name == name
-    }
-
     // MARK: Ending
 
     /// The events of `release` and `resume`.
@@ -72,7 +67,7 @@ package struct ClaimRequest: RuleComponent {
             } else if let name {
                 try eventsEndingClaims(named: name)
             } else {
-                try unnamed.eventsEndingClaims()
+                try eventsEndingClaimsWithoutName()
             }
         if events.isEmpty { return [] }
         let deadlines = RemovalDeadlines(situation)
@@ -83,11 +78,24 @@ package struct ClaimRequest: RuleComponent {
 
     /// The events that reject the owner's earlier requests under this name, which would bring the claim back.
     var eventsTakingBackRequests: [Event] {
-        name == nil ? [] : eventsRejectingOwnRequests
+        name == nil ? [] : eventsRejectingRequests(where: isOfSameWork)
     }
 
-    /// The same also for the requests without a name.
-    var eventsRejectingOwnRequests: [Event] { eventsRejectingRequests(where: isOfSameWork) }
+    /// A plain `release` or `resume` ends no permit, because several people may work as one user.
+    private func eventsEndingClaimsWithoutName() throws(RefusalError) -> [Event] {
+        let own = cluster.claims(on: node).filter {
+            $0.permit == nil && request.order.isMeantWithoutName($0.claim)
+        }
+        var events = eventsRejectingRequests(where: isOfSameWork)
+        events += own.flatMap { $0.eventsToEnd(.request) }
+        // One event ends both the drain and the hold without an id. A drain has no owner.
+        if let node, nodes[node]?.drained != nil, nodes[node]?.ordinaryHolds[nil] == nil {
+            events.append(.node(.released(node, why: .request)))
+        }
+        if !events.isEmpty { return events }
+        let objection = request.order.objectionToEnding(claimsOnNode)
+        throw RefusalError(objection.map { Refusal($0, on: node) } ?? .notHeld(node))
+    }
 
     private func eventsEndingClaims(named name: RequestID) throws(RefusalError) -> [Event] {
         try throwIfRefused(refusalIfNameIsTaken)
@@ -119,7 +127,7 @@ package struct ClaimRequest: RuleComponent {
     }
 
     private func isOfSameWork(_ other: Request) -> Bool {
-        other.action.claimName == name && other.principal == request.principal
+        other.claimName == name && other.principal == request.principal
             && other.sender?.sudoUser == request.sender?.sudoUser
     }
 

@@ -55,7 +55,7 @@ package struct LostPermits: RuleComponent {
             "\(Self.reasonPrefix), and the agent of \(report.observer.node) remembers it"
         let claim = Claim(
             since: now, until: known.until, principal: known.owner, reason: reason)
-        var permit = Permit(id: known.id, claim: claim, ending: known.ending)
+        var permit = Permit(id: known.id, claim: claim)
         permit.granted = cluster.head.sequence.next
         (permit.claim.name, permit.claim.sudoUser) = (known.name, known.sudoUser)
         var grant = PermitGrant(permit, run: nil)

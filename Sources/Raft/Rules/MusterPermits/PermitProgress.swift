@@ -6,14 +6,14 @@ package import MusterVerdicts
 /// Rule 7.13: when does a permit to stop a node end, other than by expiry?
 ///
 /// ```
-///  granted ──► server stopped ──► server runs again ──► healthy in all groups ──► ended
+///  granted ──► its owner has finished ──► healthy in all groups ──► settled ──► ended
 /// ```
 ///
 /// A permit ends only if its owner will not stop the node again, and reports from after the last
 /// stop show the node as healthy.
 ///
-/// For example, n2 gets a permit for one restart. Its agent reports a new server process, and the
-/// leader then reports that n2 has caught up. The permit ends, and quorum proofs count n2 again.
+/// For example, Ann restarts n2 and finishes her permit. The leader reports that n2 has caught up, and
+/// its server does not stop for 30 seconds. The permit ends, and quorum proofs count n2 again.
 package struct PermitProgress: RuleComponent {
     package let situation: Situation
     private let nodeState: NodeState
@@ -57,9 +57,11 @@ package struct PermitProgress: RuleComponent {
     /// The events that end the permit, or record progress towards its end.
     private func eventsAdvancingPermit(_ permit: Permit) -> [Event] {
         // Keep the permit while its owner may still stop the node.
-        let mayStillStop = permit.awaitsStop || permit.ending == .finished && permit.finish == nil
-        if mayStillStop && !(DeliberateBug.permitInherited.isOn && permit.lastStop != nil) {
-            return []
+        guard let finish = permit.finish else {
+            let isUsedUp =
+                DeliberateBug.permitInherited.isOn && permit.lastStop != nil
+                && isSeenRunning(after: permit.claim.since) && hasCaughtUp(for: permit)
+            return isUsedUp ? permit.eventsToEnd(on: node, .back) : []
         }
         // End the permit if the node has lost its data. The node would never catch up, and the
         // permit would block its replacement.
@@ -67,10 +69,6 @@ package struct PermitProgress: RuleComponent {
         case .lost, .lostEntries, .shortLog, .other:
             if nodeState.agent == .works { return permit.eventsToEnd(on: node, .diskLost) }
         case .foreign, .removed, .empty, .works: break
-        }
-        guard let finish = permit.finish else {
-            let isBack = isSeenRunning(after: permit.claim.since) && hasCaughtUp(for: permit)
-            return isBack ? permit.eventsToEnd(on: node, .back) : []
         }
         return eventsWhileStabilizing(permit, finish)
     }

@@ -29,19 +29,16 @@ package struct PermitRequest: RuleComponent {
 
     /// Grants a permit to stop the node. The stop is proved safe again for each request, even if
     /// the node has other permits.
-    package func eventsGrantingPermit(until ending: Permit.Ending, for length: Duration)
-        throws(RefusalError)
-        -> [Event]
-    {
-        let claims = ClaimRequest(situation, request)
-        var permit = Permit(id: request.id, claim: try claims.newClaim(for: length), ending: ending)
+    package func eventsGrantingPermit(for length: Duration) throws(RefusalError) -> [Event] {
+        let claim = try ClaimRequest(situation, request).newClaim(for: length)
+        var permit = Permit(id: request.id, claim: claim)
         (permit.granted, permit.sender) = (cluster.head.sequence.next, request.sender)
-        let renewed = permits.filter { wasGrantedForThisRequest($0) || claims.renews($0) }
+        let renewed = permits.filter { wasGrantedForThisRequest($0) || $0.claim.name == claim.name }
         if renewed.isEmpty, permits.count >= Permits.countMax {
             try throwIfRefused(automation.refusalIfHeld(node))
         }
         permit.claim.until = renewed.map(\.claim.until).reduce(permit.claim.until, max)
-        permit.isRenewal = permit.claim.name != nil && !renewed.isEmpty
+        permit.isRenewal = !renewed.isEmpty
         let grant = try StopProof(situation, request, nodeState).grantIfSafe(permit)
         return renewed.flatMap { $0.eventsToEnd(on: node, .renewed) } + [
             .node(.stopAllowed(node, grant: grant))
@@ -81,15 +78,19 @@ package struct PermitRequest: RuleComponent {
         return [.node(.permitChanged(node, permit, why: .extended))]
     }
 
-    /// The permit that the request means.
+    /// The permit that the request names, by its name or by its id.
     private func permitOfRequester() throws(RefusalError) -> Permit {
-        let live = permits.filter { now < $0.claim.until }
-        guard let name = request.action.claimName else {
-            return try UnnamedClaims(situation, request).permit(among: live, of: node)
+        guard let key = request.claimName ?? request.permit else {
+            throw RefusalError(.unclearClaim(node, "give the name or the id of your permit"))
         }
         try throwIfRefused(ClaimRequest(situation, request).refusalIfNameIsTaken)
-        guard let permit = live.last(where: { $0.claim.name == name }) else {
-            throw RefusalError(.noPermit(node, name.text))
+        let named = permits.last {
+            now < $0.claim.until && key == (request.claimName == nil ? $0.id : $0.claim.name)
+        }
+        guard let permit = named else { throw RefusalError(.noPermit(node, key.text)) }
+        // By the id, a unit may finish what a person has begun with sudo.
+        guard permit.claim.principal == request.principal else {
+            throw RefusalError(.anothersPermit(node, 1, permit.claim.owner))
         }
         return permit
     }

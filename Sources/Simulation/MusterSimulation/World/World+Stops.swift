@@ -34,7 +34,7 @@ extension World {
 
     mutating func sendPermitRequest(_ index: Int, lasting: Duration? = nil) {
         guard let job = operators[index].job else { return }
-        let action = Request.Action.holdUntilFinished(
+        let action = Request.Action.permit(
             node: nodes[job.node].identity.node, lasting: lasting ?? dice.time(6000, 14_000))
         let id = send(.named(job.name, action), from: index)
         operators[index].job?.requests.append(id)
@@ -47,7 +47,8 @@ extension World {
         )
         let actions: [Request.Action] = [
             .release(node: node), .finish(node: node, settling: .zero, needsBoot: false),
-            .holdUntilBack(node: node, lasting: .seconds(6)),
+            .permit(node: node, lasting: .seconds(6)),
+            .named(name, .finish(node: node, settling: .zero, needsBoot: false)),
             .named(name, .hold(node: node, lasting: .seconds(2))),
             .named(name, .release(node: node)),
             .named(name, .pause(lasting: .seconds(2))), .named(name, .resume),

@@ -101,8 +101,8 @@ extension Advice {
         switch action {
         case .configure, .adopt, .release, .resume: true
         case .add, .remove, .cancel, .promote, .demote, .transfer, .replace, .extend, .hold,
-            .pause, .retry, .approve, .forget, .drain, .move, .cancelMove, .place, .holdUntilBack,
-            .holdUntilFinished, .finish, .readdress, .named:
+            .pause, .retry, .approve, .forget, .drain, .move, .cancelMove, .place, .permit,
+            .finish, .readdress, .named:
             false
         }
     }

@@ -43,6 +43,8 @@ extension NodeState {
         case .held, .stopAllowed, .wentAway, .serverSeen, .permitChanged, .released, .holdEnded:
             applyToLegacyPermit(event, at: now)
             applyToHoldsAndPermits(event, at: now)
+            let isHeld = ordinaryHold != nil
+            permits?.countStops(after: event, at: now, isHeld: isHeld)
         case .drained: drained = drained ?? now
         case .syncChanged(_, let group, let status): sync[group] = status
         case .strayObserved(_, let stray):
@@ -62,9 +64,7 @@ extension NodeState {
         case .stopAllowed(_, _, let grant?):
             permits = permits ?? Permits()
             permits?.grant(grant)
-        case .wentAway:
-            let isHeld = ordinaryHold != nil
-            permits?.noteStop(at: now, isHeld: isHeld)
+        case .wentAway: permits?.noteStop(at: now)
         case .serverSeen(_, let run):
             // Ignore the agent's answers from before now. A late "stopped" would otherwise look
             // like another stop of the server.
@@ -76,7 +76,6 @@ extension NodeState {
             lastPermitEnd = end
             endedHolds.append(.init(permit: id, owner: permits?[id]?.claim.principal, end: end))
             permits?.replace(id, with: nil)
-            if why != .back { permits?.noteDeparture(at: now) }
             if permits?.all.isEmpty == true { permits = nil }
         case .released(_, let why, nil):
             endHold(nil, Permit.End(at: now, why: why))
@@ -89,7 +88,6 @@ extension NodeState {
     private mutating func endHold(_ id: RequestID?, _ end: Permit.End) {
         endedHolds.append(.init(permit: nil, owner: ordinaryHolds[id]?.principal, end: end))
         ordinaryHolds[id] = nil
-        permits?.noteDeparture(at: end.at)
     }
 
     /// Applies an event about the pending removal of this node.

@@ -8,13 +8,8 @@ extension NodeState {
     package var eventConvertingLegacyPermit: NodeEvent? {
         guard let claim = ordinaryHold, let stop = plannedStop else { return nil }
         let id = RequestID(unchecked: "hold-\(claim.since)")
-        var permit = Permit(id: id, claim: claim, ending: .back)
-        if let away = stop.awaySince {
-            // The node has already been stopped, so the permit ends as soon as the node is healthy
-            // again.
-            permit.lastStop = away
-            permit.finish = Permit.Finish(requests: [], at: away, settling: .zero, needsBoot: false)
-        }
+        var permit = Permit(id: id, claim: claim)
+        permit.lastStop = stop.awaySince
         let run = ServerRun(
             store: stop.identity.store, serverStart: stop.serverStart,
             process: stop.serverStart == nil ? stop.identity.start : nil)
