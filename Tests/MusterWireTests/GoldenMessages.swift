@@ -154,19 +154,22 @@ enum GoldenMessages {
             ("retryRequested", .retry(node: Sample.n3), true),
             ("readdressRequested", .readdress(node: Sample.n3), true),
             (
-                "claimRequested",
+                "permitRequested.named",
                 .named(
                     Sample.claimName, .permit(node: Sample.n3, lasting: .seconds(900))),
                 true
             ),
             (
-                "claimRequested.finish",
+                "finishRequested.named",
                 .named(
                     Sample.claimName,
                     .finish(node: Sample.n3, settling: .seconds(5), needsBoot: true)), true
             ),
             ("configureRequested.release", .configure(Sample.releasePatch), false),
-            ("pauseClaimRequested", .named(Sample.claimName, .pause(lasting: .seconds(900))), true),
+            (
+                "pauseRequested.named", .named(Sample.claimName, .pause(lasting: .seconds(900))),
+                true
+            ),
             ("approveRequested", .approve(SequenceNumber(1844)), true),
             ("adoptRequested", .adopt(node: Sample.n1), true),
             ("adoptRequested.least", .adopt(node: nil), false),

@@ -10,11 +10,36 @@ struct OldRequestTests {
         let action: Request.Action
     }
 
+    private static let name = RequestID(unchecked: "work")
     private static let permit = Request.Action.permit(node: Sample.n3, lasting: .seconds(900))
 
     static let all = [
         Old(type: "holdUntilBack", fields: #""node":"n3","lasting":"900000""#, action: permit),
         Old(type: "holdUntilFinished", fields: #""node":"n3","lasting":"900000""#, action: permit),
+        Old(
+            type: "claim",
+            fields: #""node":"n3","operation":"permit","name":"work","lasting":"900000""#,
+            action: .named(name, permit)),
+        Old(
+            type: "claim", fields: #""node":"n3","operation":"hold","name":"work""#,
+            action: .named(name, .hold(node: Sample.n3, lasting: .seconds(3600)))),
+        Old(
+            type: "claim",
+            fields:
+                #""node":"n3","operation":"finish","settling":"5000","needsBoot":true,"name":"work""#,
+            action: .named(name, .finish(node: Sample.n3, settling: .seconds(5), needsBoot: true))),
+        Old(
+            type: "claim", fields: #""node":"n3","operation":"release","name":"work""#,
+            action: .named(name, .release(node: Sample.n3))),
+        Old(
+            type: "pauseClaim", fields: #""operation":"pause","name":"work","lasting":"900000""#,
+            action: .named(name, .pause(lasting: .seconds(900)))),
+        Old(
+            type: "pauseClaim", fields: #""operation":"resume","name":"work""#,
+            action: .named(name, .resume)),
+        Old(
+            type: "memberList", fields: #""policy":{"membership":"events"}"#,
+            action: .configure(.choosingMemberList)),
     ]
 
     private func read(_ type: String, _ fields: String) throws -> InputReader.Incoming {
@@ -38,6 +63,12 @@ struct OldRequestTests {
             record.topic, key: record.key, headers: record.headers, value: record.value)
         #expect(again.message == incoming.message)
         #expect(again.event.type != incoming.event.type)
+    }
+
+    @Test func `a request about a named claim still needs its name`() {
+        #expect(throws: JSONReadError.self) {
+            try read("claim", #""node":"n3","operation":"release""#)
+        }
     }
 
     @Test(arguments: all)

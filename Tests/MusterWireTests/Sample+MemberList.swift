@@ -27,7 +27,7 @@ extension Sample {
                         identity, group: g1, reason: "", retryable: true, command: commandID))
             ),
             ("heartbeat.short", .heartbeat(heartbeat)),
-            ("memberListRequested", .request(request(.configure(listPatch), full: true))),
+            ("configureRequested.list", .request(request(.configure(listPatch), full: true))),
         ]
     }()
 

@@ -44,11 +44,6 @@ package struct PolicyPatch: Hashable, Sendable {
             .map(\.element)
     }
 
-    /// Whether it asks for anything that only a cluster with a `MemberList` has.
-    package var concernsMemberList: Bool {
-        wanted.membership != .raft || wanted.liveness != .events || wanted.sync != .copy
-    }
-
     /// The policy with this patch applied. Another source of the membership brings its own defaults.
     package func applied(to policy: Policy) -> Policy {
         var result = policy

@@ -5,22 +5,16 @@ extension InputMessage {
     init(
         _ type: MessageType, on topic: Topic, reading value: JSONValue
     ) throws(JSONReadError) {
-        guard let content = Content(zero: type, on: topic) else {
-            guard let old = OldRequestType(rawValue: type.name) else {
-                throw value.invalid("messages of the type \(type.name) are no inputs")
-            }
-            try self.init(.request(.zero(old.zero)), reading: value)
-            return
-        }
-        guard let short = ShortForm(of: content), short.isForm(of: try value.object()) else {
-            try self.init(content, reading: value)
-            return
-        }
-        try self.init(short.zero, reading: value)
-    }
-
-    private init(_ zero: Content, reading value: JSONValue) throws(JSONReadError) {
         var object = try value.object()
+        var zero: Content
+        if let content = Content(zero: type, on: topic) {
+            zero = content
+            if let short = ShortForm(of: content), short.isForm(of: object) { zero = short.zero }
+        } else if let old = OldRequestType(rawValue: type.name) {
+            zero = .request(.zero(try old.zero(for: &object)))
+        } else {
+            throw value.invalid("messages of the type \(type.name) are no inputs")
+        }
         self.init(.zero, zero)
         try visit(&object)
         try object.finish()

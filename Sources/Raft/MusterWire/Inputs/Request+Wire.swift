@@ -65,8 +65,7 @@ extension Request.Action: WireUnion {
         .drain(node: .zero), .move(group: .zero, from: .zero, to: .zero), .place,
         .cancelMove(group: .zero), .permit(node: .zero, lasting: Claim.lengthDefault),
         .finish(node: .zero, settling: Permit.Finish.settlingDefault, needsBoot: false),
-        .readdress(node: .zero), .configure(.choosingMemberList),
-        .named(.zero, .release(node: .zero)), .named(.zero, .resume),
+        .readdress(node: .zero),
     ])
 
     package static func zero(for object: inout JSONObject) throws(JSONReadError) -> Self {
@@ -74,45 +73,30 @@ extension Request.Action: WireUnion {
         guard let old = OldRequestType(rawValue: try type.string()) else {
             return try type.word(cases)
         }
-        return old.zero
+        return try old.zero(for: &object)
     }
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         switch self {
         case .configure(var patch):
-            if patch.concernsMemberList {
-                field.kind(
-                    "muster.memberListRequested.v1",
-                    "Change the cluster's policy, including membership, liveness or sync. Managers before 0.46 quarantine this type, whereas they would ignore those members in configureRequested."
-                )
-            } else {
-                field.kind(
-                    "muster.configureRequested.v1",
-                    "Change the cluster's policy. The first request turns automation on.")
-            }
+            field.kind(
+                "muster.configureRequested.v1",
+                "Change the cluster's policy. The first request turns automation on.")
             try field("policy", &patch, "The members to change.")
             field.set(&self, to: .configure(patch))
-        case .named(let name, let action):
-            var message = ClaimMessage(name, action)
-            try message.visit(&field)
-            field.set(&self, to: message.action)
         case .add, .remove, .replace, .adopt, .forget: try visitMembers(&field)
         case .promote, .demote, .transfer, .cancel, .extend, .retry: try visitChange(&field)
         case .drain, .move, .cancelMove, .place: try visitPlacement(&field)
-        case .hold, .permit, .finish, .release: try visitHold(&field)
-        case .pause(var duration):
-            field.kind(
-                "muster.pauseRequested.v1",
-                "Pause the cluster's automation: it only observes until the time is over.")
-            try field("lasting", keeping: &duration, "The duration, at most 86,400,000.")
-            field.set(&self, to: .pause(lasting: duration))
+        case .hold, .permit, .finish, .release, .pause, .resume, .named:
+            var (name, action) = (givenName, unnamed)
+            try action.visitClaim(&field)
+            try field("name", &name, "What the owner calls the work.")
+            field.set(&self, to: name.map { .named($0, action) } ?? action)
         case .readdress(var node):
             try field.kind(
                 "muster.readdressRequested.v1", &node,
                 "Write the address at which the node's server listens to the engine's member list.")
             field.set(&self, to: .readdress(node: node))
-        case .resume:
-            field.kind("muster.resumeRequested.v1", "End the pause of the cluster's automation.")
         case .approve(var proposal):
             field.kind(
                 "muster.approveRequested.v1",
@@ -122,7 +106,7 @@ extension Request.Action: WireUnion {
         }
     }
 
-    private mutating func visitHold<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+    private mutating func visitClaim<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         switch self {
         case .hold(var node, var duration):
             try field.kind(
@@ -133,7 +117,7 @@ extension Request.Action: WireUnion {
         case .release(var node):
             try field.kind(
                 "muster.releaseRequested.v1", &node,
-                "End the hold of a node, and use it for replicas again.")
+                "End a hold, a permit or the drain of a node.")
             field.set(&self, to: .release(node: node))
         case .permit(var node, var duration):
             try field.kind(
@@ -152,7 +136,15 @@ extension Request.Action: WireUnion {
                 "needsBoot", &needsBoot, default: false,
                 "Whether its machine must have booted since the grant.")
             field.set(&self, to: .finish(node: node, settling: settling, needsBoot: needsBoot))
-        default: preconditionFailure("not about a hold: \(self)")
+        case .pause(var duration):
+            field.kind(
+                "muster.pauseRequested.v1",
+                "Pause the cluster's automation: it only observes until the time is over.")
+            try field("lasting", keeping: &duration, "The duration, at most 86,400,000.")
+            field.set(&self, to: .pause(lasting: duration))
+        case .resume:
+            field.kind("muster.resumeRequested.v1", "End the pause of the cluster's automation.")
+        default: preconditionFailure("not about a claim: \(self)")
         }
     }
 
