@@ -38,6 +38,22 @@ struct InventoryTests {
         #expect(told.last?.protected.count == 2)
     }
 
+    @Test mutating func `an empty list is published at once, and an unknown one is not`() {
+        world.begin()
+        world.observation.id = "7"
+        observe(nil)
+        observe([])
+        #expect(told.map(\.isListed) == [false, true])
+    }
+
+    @Test mutating func `an engine whose removals lose no copy makes nobody wait for a list`() {
+        world.begin()
+        world.observation.copiesOutliveRemoval = true
+        observe([])
+        observe([group(1, on: 1)])
+        #expect(told.map(\.isListed) == [false])
+    }
+
     @Test mutating func `a copy that falls behind again and again comes to rest as behind`() {
         world.begin()
         let whole = group(1, on: 1, 2, 3)

@@ -12,10 +12,12 @@ struct EngineLimitsTests: Deciding {
     private let two = VotingGroup.name(2)
     private let three = VotingGroup.name(3)
 
-    private mutating func report(_ groups: ProtectedGroups..., id: String? = nil, by node: NodeID) {
+    private mutating func report(
+        _ groups: ProtectedGroups..., id: String? = nil, isListed: Bool = false, by node: NodeID
+    ) {
         guard let identity = state.nodes[node]?.identity else { return }
         var (report, inventory) = (GroupsReport(observer: identity, groups: []), Inventory())
-        inventory.protected = groups
+        (inventory.protected, inventory.isListed) = (groups, isListed)
         inventory.ids = id.map { [Inventory.MemberID($0, store: identity.store)] } ?? []
         report.inventory = inventory
         decide(.fact(.groupObserved(report)))
@@ -90,18 +92,26 @@ struct EngineLimitsTests: Deciding {
         #expect(ask(.remove(node: one)) == .protectedQuorum)
     }
 
-    @Test mutating func `a new agent that has not reported yet may have copies too`() {
-        report(ProtectedGroups("s", copies: [two]), by: two)
-        state.nodes.update(one) { $0.started = VotingGroup.now }
+    @Test(arguments: [true, false])
+    mutating func `a removal waits until the agent has listed its copies`(othersHaveOne: Bool) {
+        if othersHaveOne {
+            report(ProtectedGroups("s", copies: [two]), by: two)
+        } else {
+            report(isListed: true, by: two)
+        }
+        state.nodes.update(one) { $0.started = .zero }
         #expect(ask(.remove(node: one)) == .protectedQuorum)
         report(id: "7", by: one)
+        #expect(ask(.remove(node: one)) == .protectedQuorum)
+        report(id: "7", isListed: true, by: one)
         #expect(ask(.remove(node: one)) == nil)
     }
 
-    @Test mutating func `an agent that reports no inventory for two leases has no copies`() throws {
-        report(ProtectedGroups("s", copies: [two]), by: two)
-        let started = VotingGroup.now - (try #require(state.policy)).lease * 2
-        state.nodes.update(one) { $0.started = started }
+    @Test mutating func `no removal waits for a list that the engine does not need`() {
+        var partition = ProtectedGroups("p", copies: [two])
+        partition.outlivesRemoval = true
+        report(partition, id: "8", by: two)
+        report(id: "9", by: three)
         #expect(ask(.remove(node: one)) == nil)
     }
 

@@ -46,9 +46,10 @@ extension Messages {
 
 extension Messages {
     static func words(_ inventory: Inventory, of node: NodeID) -> String {
-        let member = inventory.ids.last.map { " is the member \($0.id) of its engine, and" } ?? ""
         let groups = inventory.protected
-        return "\(node.text)\(member) reports "
+        let member = inventory.ids.last.map { " is the member \($0.id) of its engine" }
+        if let member, groups.isEmpty, !inventory.isListed { return node.text + member }
+        return "\(node.text)\(member.map { $0 + ", and" } ?? "") reports "
             + (groups.isEmpty ? "no protected group" : "the protected groups " + groups.named)
     }
 

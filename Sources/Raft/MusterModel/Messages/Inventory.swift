@@ -4,6 +4,9 @@ package struct Inventory: Hashable, Sendable {
     /// cluster also keeps those of earlier disks, while they are members.
     package var ids: [MemberID] = []
     package var protected: [ProtectedGroups] = []
+    /// Whether the agent has listed the copies that a removal of this disk would lose, even if there are none.
+    /// An agent never sets it if its engine has no such copies.
+    package var isListed = false
 
     package init() {}
 

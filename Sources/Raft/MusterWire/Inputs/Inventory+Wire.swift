@@ -7,6 +7,10 @@ extension Inventory: WireObject {
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try field("ids", &ids, default: [], "The engine's ids of the node's members.")
         try field("protected", &protected, default: [], "The groups that the engine places itself.")
+        try field(
+            "listed", &isListed, default: false,
+            "Whether the protected groups are known, even if there are none. Leave it out if a removal loses no copy in this engine."
+        )
     }
 }
 

@@ -3,8 +3,8 @@ package import MusterModel
 /// When is the node's inventory published? The inventory has the engine's id of the member, and the
 /// groups that the engine places itself.
 ///
-/// The observed inventory is compared with the members view, so a lost message is repeated. A new
-/// risk is published at once. Other changes wait, because groups come and go, and copies fall
+/// The observed inventory is compared with the members view, so a lost message is repeated. The first
+/// list and a new risk are published at once. Other changes wait, because groups come and go, and copies fall
 /// behind and catch up all the time. An engine that is starting may list nothing for a moment, so a
 /// group counts as deleted only when it has been missing for a while.
 ///
@@ -54,6 +54,7 @@ package struct InventoryReporter: Sendable {
         var present = known
         if let id = seen.id { present.ids = [Inventory.MemberID(id, store: store)] }
         if let groups = seen.protected {
+            present.isListed = !seen.copiesOutliveRemoval
             let steady = keepingRecentLags(groups, now: now)
             present.protected = Self.summary(
                 of: keepingRecentlyMissing(steady, of: known.protected, now: now))
@@ -63,11 +64,13 @@ package struct InventoryReporter: Sendable {
             let shapes = Set(present.protected.map(\.withoutNames))
             let hasNewRisk =
                 present.ids != lastPublished.inventory.ids
+                || present.isListed != lastPublished.inventory.isListed
                 || shapes.contains { new in
                     !lastPublished.inventory.protected.contains { $0.isAtLeastAsStrict(as: new) }
                 }
             let isSame =
-                present.ids == known.ids && shapes == Set(known.protected.map(\.withoutNames))
+                present.ids == known.ids && present.isListed == known.isListed
+                && shapes == Set(known.protected.map(\.withoutNames))
                 && present.protected.filter(\.isLastCopy) == known.protected.filter(\.isLastCopy)
             if !hasNewRisk,
                 now - lastPublished.at

@@ -20,6 +20,8 @@ package struct NodeObservation: Hashable, Sendable {
     /// The groups whose replicas the engine places itself, with one entry per group; nil if they
     /// are not known now.
     package var protected: [ProtectedGroups]?
+    /// Whether a server of this engine keeps all its copies when it is removed. No removal waits for their list then.
+    package var copiesOutliveRemoval = false
     /// The settings in which servers have to agree; nil if they are not known now.
     package var settings: [EngineSetting]?
     /// Differs after each start of the node's server; nil if it is not known now.

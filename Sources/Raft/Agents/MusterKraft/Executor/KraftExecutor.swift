@@ -39,6 +39,7 @@ package final class KraftExecutor: Executor {
         seen.problems += unstamped
         let leads = seen.groups.contains { $0.state == .leader }
         if !leads, let problem = await ownVoteProblem(disk) { seen.problems.append(problem) }
+        seen.copiesOutliveRemoval = true
         if options.broker == nil { seen.protected = [] }
         guard seen.groups.contains(where: { $0.state != .stopped }) else { return seen }
         seen.serverStart = await ListeningSocket.identity(

@@ -123,28 +123,22 @@ package struct ProtectedCopies: RuleComponent {
         return groups.belongsToEngine && (isDead || !groups.copies.contains(node)) ? nil : harm
     }
 
-    /// The refusal if the engine may have placed copies on a server that no agent observes.
+    /// The refusal if the engine may have placed copies on a running server, and no agent lists them.
+    ///
+    /// The other nodes show whether the engine places copies at all. So etcd, for example, never waits.
     private func refusalIfCopiesAreUnknown(on node: NodeID) -> Refusal? {
         guard nodes.look(node, isObserved) != true,
-            nodes.hasValue({
-                $0.inventory?.protected.contains { !$0.outlivesRemoval && $0.needed > 0 } ?? false
-            }),
+            nodes.hasValue({ $0.inventory?.showsThatRemovalsLoseCopies == true }),
             serverLiveness.refusalIfLeaderReaches(node) != nil
         else { return nil }
         return .protectedQuorum(node, "")
     }
 
-    /// Whether the node's agent would have reported the copies on its server.
+    /// Whether the node's agent has listed the copies on its server, and would report a new one.
     private func isObserved(_ nodeState: NodeState) -> Bool {
-        nodeState.agent.isHeard
+        guard let inventory = nodeState.inventory else { return false }
+        return (inventory.isListed || !inventory.protected.isEmpty) && nodeState.agent.isHeard
             && !nodeState.problems.contains { $0.code == .unobserved || $0.code == .accessRefused }
-            && (nodeState.inventory != nil || hasHadTimeToReport(nodeState))
-    }
-
-    /// An agent does not publish an empty inventory. So having none means "no copies" only when the
-    /// agent has had time to ask its server.
-    private func hasHadTimeToReport(_ nodeState: NodeState) -> Bool {
-        situation.hasReached(nodeState.started + policy.lease * 2)
     }
 
     /// Whether the groups would have fewer reliable copies than they need without `node`.
@@ -186,5 +180,11 @@ package struct ProtectedCopies: RuleComponent {
             && (tombstones[nodeState.identity.store] == nil || servesAfterRemoval)
             && cluster.refusalIfMemberOnOtherDisk(nodeState.identity) == nil
             && nodeState.serverFailure?.extent ?? .service == .service
+    }
+}
+
+extension Inventory {
+    fileprivate var showsThatRemovalsLoseCopies: Bool {
+        isListed || protected.contains { !$0.outlivesRemoval && $0.needed > 0 }
     }
 }

@@ -84,6 +84,7 @@ extension ClusterState {
         (new.lastCopies, new.addressCorrection) = (old.lastCopies, old.addressCorrection)
         if replaced != nil {
             new.inventory?.protected = []
+            new.inventory?.isListed = false
             // An operator's consent to lose data on the old disk does not apply to the new disk.
             new.lastCopies?.risks = AcceptedRisks()
         }
