@@ -59,6 +59,8 @@ struct KeepingTests {
             try await expect(
                 scene, ["remove", "n3", "--held", "--dry-run"], 0,
                 ": possible; nothing was changed")
+            try await expect(scene, ["hold", "n3", "--as", "bob"], 0, ": done")
+            try await expect(scene, ["release", "n3", "--as", "bob"], 0, "n3 is not released yet")
             try await expect(scene, ["release", "n3", "--reason", "done"], 0, ": done")
             try await expect(scene, ["release", "n3"], 6, "n3 is not held")
         }

@@ -24,10 +24,27 @@ extension Messages {
     /// The claims that a refused request may have meant, each with the command that ends it.
     private static func releasesByID(_ refusal: Refusal, _ state: ClusterState) -> String? {
         guard [.wrongPermit, .nameTaken, .unclearClaim].contains(refusal.code) else { return nil }
-        let drains = refusal.nodes.prefix(1).flatMap { node in
-            (state.nodes[node]?.listing.node?.drains.all ?? []).map { LiveClaim.hold(node, $0) }
+        return releasesByID(of: claims(on: refusal.nodes.first, state), state)
+    }
+
+    /// What still stands after a `release` of the node, or after a `resume` for nil. Nil if nothing does.
+    static func remainingClaims(on node: NodeID?, _ state: ClusterState) -> String? {
+        releasesByID(of: claims(on: node, state), state).map { releases in
+            (node.map { "\($0.text) is not released yet" } ?? "automation is still paused")
+                + ", because of other work; " + releases
         }
-        let lines = (state.claims(on: refusal.nodes.first) + drains).prefix(8).map { live in
+    }
+
+    /// With the drains of a list.
+    private static func claims(on node: NodeID?, _ state: ClusterState) -> [LiveClaim] {
+        guard let node, let drains = state.nodes[node]?.listing.node?.drains.all else {
+            return state.claims(on: node)
+        }
+        return state.claims(on: node) + drains.map { LiveClaim.hold(node, $0) }
+    }
+
+    private static func releasesByID(of claims: [LiveClaim], _ state: ClusterState) -> String? {
+        let lines = claims.prefix(8).map { live in
             "`\(CommandText(ending: live, of: state.id))` ends the claim of \(live.claim.label)"
         }
         return lines.isEmpty ? nil : "once that work is over, " + lines.joined(separator: ", and ")

@@ -121,7 +121,7 @@ extension Messages {
     {
         if let permit { return PermitWords(of: node).sentence(ofEnded: permit, why) }
         return why == .request
-            ? "\(node.text) is released from its hold or its drain"
+            ? "a hold or the drain of \(node.text) has ended: \(words(why))"
             : "the hold of \(node.text) has ended: \(words(why))"
     }
 

@@ -198,7 +198,10 @@ struct NodeNarrator {
     {
         let end = Happening.closes(.hold(node, permit: permit))
         if why == .request, permit == nil {
-            return [end, .closes(.drain(node)), .says("\(context.person) released \(node)")]
+            return [
+                end, .closes(.drain(node)),
+                .says("\(context.person) ended a hold or the drain of \(node)"),
+            ]
         }
         let what = permit == nil ? "the hold of" : "the permit to stop"
         return [end, .says("\(what) \(node) ended: \(Messages.words(why))")]

@@ -162,6 +162,13 @@ package struct RequestOutcome: ResultObject {
         if word == .completed, case .permit(let node, _) = request.action {
             background = wordsOnChosenName(ofPermitFor: node)
         }
+        if word == .completed {
+            switch request.action.unnamed {
+            case .release, .resume:
+                background = Messages.remainingClaims(on: request.action.node, state)
+            default: break
+            }
+        }
         guard let evidence else { return }
         if let group = refusal?.group, state.groups[group] != nil {
             let health = state.inspection(evidence: evidence, at: moment).health(of: group)
