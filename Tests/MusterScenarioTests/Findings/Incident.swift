@@ -57,11 +57,11 @@ enum Incident {
         case .held:
             .cluster(
                 fault: ["request hold n3; wait 5s; silence n3; wait 40s"], nodes: ["n3"],
-                says: "`muster release n3 --claim unnamed`",
+                says: "`muster release n3 --claim c-",
                 remedy: ["restart n3; request release n3"])
         case .paused:
             .cluster(
-                fault: ["request pause"], says: "`muster resume --claim unnamed`",
+                fault: ["request pause"], says: "`muster resume --claim c-",
                 remedy: [.followAdvice])
         case .approvalWaits:
             .cluster(

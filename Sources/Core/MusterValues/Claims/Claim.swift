@@ -23,8 +23,8 @@ package struct Claim: Hashable, Sendable {
     /// The maximum length.
     package static let lengthMax: Duration = .seconds(24 * 3600)
 
-    /// With it, anybody can end a hold or a pause.
-    package var publicID: RequestID { id ?? RequestID(unchecked: "unnamed") }
+    /// With it, anybody can end a hold or a pause. A claim without an id is known by its beginning.
+    package var publicID: RequestID { id ?? RequestID(unchecked: "c-\(since)") }
 
     /// Whether the same person has made both claims.
     package func hasSameOwner(as other: Claim) -> Bool {
