@@ -20,8 +20,8 @@ let core = [
     module("Core/MusterFormat", ["MusterRuntime", "MusterValues", "CSimdJSON"]),
     module("Core/MusterList", ["MusterValues"]),
     module("Core/MusterListMessages", ["MusterValues", "MusterFormat", "MusterList"]),
-    module("Core/MusterChain", base, ["MusterDeliberateBugs", "CZstd"]),
-    module("Core/MusterManagerCore", base, ["MusterChain", "MusterDeliberateBugs"]),
+    module("Core/MusterChain", base, ["CZstd"]),
+    module("Core/MusterManagerCore", base, ["MusterChain"]),
     module(
         "Core/MusterListMachine", base,
         ["MusterList", "MusterListMessages", "MusterChain", "MusterManagerCore"]),
@@ -32,7 +32,7 @@ let core = [
 ]
 
 let domain = [
-    module("Raft/MusterModel", ["MusterValues", "MusterList", "MusterDeliberateBugs"]),
+    module("Raft/MusterModel", ["MusterValues", "MusterList"]),
     module(
         "Raft/MusterWire",
         ["MusterRuntime", "MusterModel", "MusterFormat", "MusterList", "MusterListMessages"]),
@@ -79,7 +79,7 @@ let components = [
 let logs = [
     module(
         "Logs/MusterLog",
-        ["MusterRuntime", "MusterValues", "MusterFormat", "MusterDeliberateBugs", "CLibcrypto"]),
+        ["MusterRuntime", "MusterValues", "MusterFormat", "CLibcrypto"]),
     module("Logs/MusterSQLite", base, ["CSQLite"]),
     module("Logs/MusterKafka", base, ["CLibrdkafka", "CLibcurl"]),
     module("Logs/MusterRemote", base, ["MusterCurl", "CLibcurl"]),
@@ -164,7 +164,6 @@ let simulation = [
 
 let support = [
     module("Support/MusterRuntime"),
-    module("Support/MusterDeliberateBugs"),
     module("Support/MusterCurl", ["CLibcurl"]),
     .target(
         name: "CSimdJSON", path: "Sources/Support/CSimdJSON",

@@ -1,5 +1,4 @@
 internal import Glibc
-import MusterDeliberateBugs
 package import MusterFormat
 package import MusterLog
 package import MusterValues
@@ -146,13 +145,6 @@ package struct ChainReader<State: ClusterFold> {
         header.map { Partitioner.partition(of: cluster, count: $0.partitions) }
     }
 
-    private static func extends(_ head: Head, _ envelope: JournalEnvelope) -> Bool {
-        if DeliberateBug.chainCheckedByNumber.isOn {
-            return envelope.sequence == head.sequence.next
-        }
-        return envelope.extends(head)
-    }
-
     /// Reads the next record of a partition.
     ///
     /// - Parameter value: the bytes as they lie in the log; nil is a tombstone, which is void.
@@ -188,7 +180,7 @@ package struct ChainReader<State: ClusterFold> {
         if clusters[index].stopped != nil, !passes(envelope, value, hash, index) {
             return .void(nil)
         }
-        guard Self.extends(clusters.span[index].fold.head, envelope) else {
+        guard envelope.extends(clusters.span[index].fold.head) else {
             clusters[index].cut.note(envelope, hash, at: offset, head: clusters[index].fold.head)
             return void(index)
         }

@@ -1,4 +1,3 @@
-internal import MusterDeliberateBugs
 package import MusterValues
 
 /// The time of the log as a manager knows it: the append time of the newest record read, plus the
@@ -63,10 +62,7 @@ package struct LogClock: Sendable {
 
     /// The time of the log; nil before any record was read.
     package func time(_ now: Duration) -> Timestamp? {
-        appended.map {
-            let isFast = DeliberateBug.wallClockTrusted.isOn
-            return $0 + max(.zero, now - read) + (isFast ? .seconds(90) : .zero)
-        }
+        appended.map { $0 + max(.zero, now - read) }
     }
 
     /// The time of an input: the append time of its record, unless that is far ahead of the time of

@@ -1,3 +1,2 @@
 // Whoever uses the model of Raft clusters also uses the values that it is made of.
-@_exported public import MusterDeliberateBugs
 @_exported public import MusterValues

@@ -17,10 +17,6 @@ struct Simulator {
     }
 
     @Sendable private static func simulate(_ call: Invocation) async throws -> ExitCode {
-        #if MUSTER_DELIBERATE_BUGS
-            DeliberateBug.active = call.context.environment["MUSTER_DELIBERATE_BUG"]
-                .flatMap(DeliberateBug.init(rawValue:))
-        #endif
         let run = SimulationRun(call)
         let found = try await run.run()
         let view = SimulationView(

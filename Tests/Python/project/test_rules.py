@@ -143,7 +143,7 @@ UNCHECKED_LIMITS = {"console_figures.py"}
 MEMORY = re.compile(r"""Sources/(\w+|Raft/Agents)/(MusterSQLite|MusterKafka|MusterRuntime|MusterCurl|MusterFormat/(JSON|CloudEvents)|MusterWire/Inputs|MusterChain|MusterHTTP/Server|MusterAgent/Net|MusterLog|MusterJournal|MusterBackup/File
     |MusterKraft/Connection|MusterRabbit/Erlang|MusterConsole|MusterTesting/ClosedPort|MusterCommandLine/(Shell|Configuration/YAMLReader)|MusterDisk/LocalFile
     |MusterFormat/Records/(Checkpoint|DecisionError|Journal(Envelope|Header))\.swift|MusterWire/Journal/JournalRecord|MusterListMessages/Journal/ListBatch
-    |MusterListMachine/MemberList\+Managed|MusterRaftMachine/ClusterState\+Managed|MusterDeliberateBugs
+    |MusterListMachine/MemberList\+Managed|MusterRaftMachine/ClusterState\+Managed
     |MusterFormat/Records/PackedHeaders|MusterValues/CopyOnWrite
     |muster/Running/CompanionProgram|MusterGateway/Gzip|MusterFleet/Story/StoryObserver)|Benchmarks/|Tests/|Package""", re.X)
 PRINTERS = re.compile(r"Sources/\w+/(muster/|muster-simulate/|MusterCommandLine/Shell/|MusterDemoCommand/StoryStage)"

@@ -1,20 +1,38 @@
 #!/usr/bin/env python3
-"""Tests that `muster simulate` finds each deliberate bug in Sources/Support/MusterDeliberateBugs/DeliberateBug.swift.
+"""Tests that the simulator finds each deliberate bug in bug_table.py.
 
 The schedule that finds a bug must succeed without it.
 
-  scripts/python -m searches.deliberate_bugs FOLDER [BUG ...]      FOLDER is for the build with the bugs
+  scripts/python -m searches.deliberate_bugs FOLDER [BUG ...]      FOLDER gets a copy of the sources with the bugs, and its build
 """
 import json
 import os
 import pathlib
-import re
+import shutil
 import subprocess
 import sys
 from typing import Optional
 
+from searches.bug_table import BUGS
+
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 SCHEDULES = 2000
+SWITCH = """import Glibc
+
+package let deliberateBug = getenv("MUSTER_DELIBERATE_BUG").map { String(cString: $0) } ?? ""
+"""
+
+
+def plant(sources: pathlib.Path) -> None:
+    """Adds all bugs to a copy of the folder Sources. Fails if the place of one is gone, or is not the only one."""
+    for name, bug in BUGS.items():
+        for edit in bug.edits:
+            (file,) = sources.rglob(f"{edit.file}.swift")
+            text = file.read_text()
+            if text.count(edit.right) != 1:
+                raise LookupError(f"{name}: {file.name} has {text.count(edit.right)} places with {edit.right!r}")
+            file.write_text(text.replace(edit.right, edit.wrong.replace("ON", f'(deliberateBug == "{name}")')))
+    (sources / "Core/MusterValues/DeliberateBug.swift").write_text(SWITCH)
 
 
 def first_failure(program: pathlib.Path, kind: str, bug: str, seed: int, schedules: int) -> Optional[tuple[int, str]]:
@@ -31,7 +49,7 @@ def first_failure(program: pathlib.Path, kind: str, bug: str, seed: int, schedul
 
 def find(program: pathlib.Path, bug: str) -> Optional[tuple[int, str]]:
     """The first schedule that fails with the bug and succeeds without it."""
-    seed, kind = 1, "--stops" if bug.startswith("permit") else "--copies" if "copies" in bug.lower() else "--rough"
+    seed, kind = 1, BUGS[bug].mode
     while seed <= SCHEDULES:
         found = first_failure(program, kind, bug, seed, SCHEDULES + 1 - seed)
         if found is None or first_failure(program, kind, "", found[0], 1) is None:
@@ -44,12 +62,15 @@ def main() -> None:
     if len(sys.argv) < 2:
         sys.exit(__doc__)
     scratch = pathlib.Path(sys.argv[1]).resolve()
-    declared = re.findall(r"(?m)^    case (\w+)$", (ROOT / "Sources/Support/MusterDeliberateBugs/DeliberateBug.swift").read_text())
-    subprocess.run(["swift", "build", "-c", "release", "--scratch-path", scratch, "--product", "muster-simulate",
-                    "-Xswiftc", "-DMUSTER_DELIBERATE_BUGS"], cwd=ROOT, check=True)
+    declared = list(BUGS)
+    for folder in "Sources", "Tests", "Benchmarks", "examples":
+        shutil.copytree(ROOT / folder, scratch / folder, symlinks=True, dirs_exist_ok=True)
+    shutil.copy(ROOT / "Package.swift", scratch)
+    plant(scratch / "Sources")
+    subprocess.run(["swift", "build", "-c", "release", "--product", "muster-simulate"], cwd=scratch, check=True)
     missed = []
     for bug in sys.argv[2:] or declared:
-        found = find(scratch / "release/muster-simulate", bug)
+        found = find(scratch / ".build/release/muster-simulate", bug)
         if found is None:
             missed.append(bug)
         print(f"{bug:32} {f'seed {found[0]}: {found[1][:150]}' if found else 'NOT FOUND'}", flush=True)

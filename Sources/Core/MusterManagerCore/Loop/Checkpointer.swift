@@ -1,5 +1,4 @@
 package import MusterChain
-import MusterDeliberateBugs
 internal import MusterFormat
 internal import MusterLog
 package import MusterValues
@@ -130,8 +129,7 @@ package struct Checkpointer: Sendable {
     /// Whether a checkpoint is in progress, and the journal is read to all requested ends.
     package func canFinish(_ reader: ChainReader<some ClusterFold>) -> Bool {
         guard let draft, draft.asked.isEmpty else { return false }
-        return DeliberateBug.checkpointWithoutFence.isOn
-            || draft.journalEnds.allSatisfy { (reader.positions[$0.key] ?? .zero) >= $0.value }
+        return draft.journalEnds.allSatisfy { (reader.positions[$0.key] ?? .zero) >= $0.value }
     }
 
     /// - Returns: for each partition of the journal, up to where the inputs of its clusters are considered.

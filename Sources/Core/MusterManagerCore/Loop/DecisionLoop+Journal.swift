@@ -1,5 +1,4 @@
 internal import MusterChain
-import MusterDeliberateBugs
 internal import MusterFormat
 internal import MusterLog
 internal import MusterValues
@@ -132,7 +131,7 @@ extension DecisionLoop {
         pipelines[index].window.backOff(now: now)
         effects.log(
             .warning, "a decision was not written: \(error)", reader.clusters.span[index].fold.id)
-        if !DeliberateBug.lostAppendIgnored.isOn { reset(index) }
+        reset(index)
     }
 
     // MARK: Reset

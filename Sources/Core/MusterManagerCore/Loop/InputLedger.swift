@@ -1,5 +1,4 @@
 internal import MusterChain
-import MusterDeliberateBugs
 import MusterLog
 package import MusterValues
 
@@ -90,9 +89,7 @@ package struct InputLedger<Input: Sendable>: Sendable {
     /// - Returns: their number.
     package mutating func requeueWaiting() -> Int {
         considered = settled
-        let returned = waiting.all.filter {
-            !DeliberateBug.undecidedInputsForgotten.isOn || $0.decision != nil
-        }
+        let returned = Array(waiting.all)
         waiting = InputQueue()
         queue.prepend(returned)
         return returned.count

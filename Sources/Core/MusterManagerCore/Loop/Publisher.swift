@@ -1,5 +1,4 @@
 package import MusterChain
-import MusterDeliberateBugs
 package import MusterFormat
 package import MusterLog
 package import MusterValues
@@ -252,8 +251,7 @@ package struct Publisher<Machine: StateMachine> {
     mutating func republishEverything(
         of index: Int, _ context: Context, _ effects: inout LoopEffectBuffer
     ) {
-        for (id, record) in context.clusters.span[index].fold.commandsToPublishAgain
-        where !DeliberateBug.outstandingCommandsForgotten.isOn {
+        for (id, record) in context.clusters.span[index].fold.commandsToPublishAgain {
             publish(id, record, of: index, context, &effects)
         }
         republishViews(of: index, context, &effects)

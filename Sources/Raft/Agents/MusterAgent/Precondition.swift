@@ -23,7 +23,6 @@ package struct Precondition: Sendable {
     ///   - isInForce: whether the current configuration is the required one; nil: if it has the
     ///     required version.
     package func refusal(_ report: GroupReport?, isInForce: Bool? = nil) -> CommandOutcome? {
-        if DeliberateBug.preconditionIgnored.isOn { return nil }
         guard let report, report.state == .leader, let view = report.view else {
             return .failed(
                 .notLeader, hint: report?.leader,

@@ -59,9 +59,7 @@ struct VerdictRecorder: RuleComponent {
     private func shouldRecord(
         _ refusal: Refusal, after recorded: Refusal?, since: Timestamp, anyGroup: Bool = false
     ) -> Bool {
-        if refusal.hasSameReason(as: recorded, anyGroup: anyGroup) {
-            return DeliberateBug.reasonRecordedAgain.isOn
-        }
+        if refusal.hasSameReason(as: recorded, anyGroup: anyGroup) { return false }
         let isCausedByLateReport =
             refusal.code.mayClearWithNextReport && !refusal.code.isCausedByChangeInFlight
         return recorded == nil || !isCausedByLateReport || now < waitBuilder.overdueTime(since)

@@ -57,12 +57,7 @@ package struct PermitProgress: RuleComponent {
     /// The events that end the permit, or record progress towards its end.
     private func eventsAdvancingPermit(_ permit: Permit) -> [Event] {
         // Keep the permit while its owner may still stop the node.
-        guard let finish = permit.finish else {
-            let isUsedUp =
-                DeliberateBug.permitInherited.isOn && permit.lastStop != nil
-                && isSeenRunning(after: permit.claim.since) && hasCaughtUp(for: permit)
-            return isUsedUp ? permit.eventsToEnd(on: node, .back) : []
-        }
+        guard let finish = permit.finish else { return [] }
         // End the permit if the node has lost its data. The node would never catch up, and the
         // permit would block its replacement.
         switch cluster.disk(of: nodeState) {

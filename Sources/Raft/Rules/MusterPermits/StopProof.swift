@@ -164,7 +164,6 @@ struct StopProof: RuleComponent {
 
     /// The nodes from which the proof still needs a report.
     private func nodesYetToReport(_ groups: [StopConditions]) -> [NodeID] {
-        if DeliberateBug.permitOnOldReports.isOn { return [] }
         var silent = SortedMap<NodeID, Bool>()
         if !server.hasReported(after: nodeReportsNeededAfter) || mayVoteInRecreatedGroup {
             silent[node] = true

@@ -66,7 +66,7 @@ package struct CommandTracker: Sendable {
     /// Restores the commands of earlier processes, and reports each outcome that the log has not
     /// acknowledged.
     mutating func restore(from memory: AgentMemory, _ outbox: inout FactOutbox) {
-        for (id, entry) in memory.commands where !DeliberateBug.begunCommandsForgotten.isOn {
+        for (id, entry) in memory.commands {
             commands[id] = TrackedCommand(
                 executor: entry.executor, command: nil, notAfter: entry.notAfter,
                 stage: entry.isReported ? .reported : .ended)
@@ -99,7 +99,7 @@ package struct CommandTracker: Sendable {
                 // The manager has given the running command up, for example because the log was
                 // unavailable. If the waiting command expires, the manager issues a new command.
                 continue
-            } else if !DeliberateBug.lateCommandBegun.isOn, brokerTime > tracked.notAfter {
+            } else if brokerTime > tracked.notAfter {
                 refuse(id, .expired, expiryDetail(tracked, brokerTime), &outbox)
             } else {
                 setStage(id, .writingStartNote)
@@ -143,7 +143,7 @@ package struct CommandTracker: Sendable {
         brokerTime: Timestamp?, _ outbox: inout FactOutbox, _ effects: inout AgentEffectBuffer
     ) -> Command? {
         guard let tracked = commands[id], let command = tracked.command else { return nil }
-        if !DeliberateBug.lateCommandBegun.isOn, let brokerTime, brokerTime > tracked.notAfter {
+        if let brokerTime, brokerTime > tracked.notAfter {
             end(id, .failed(.expired, expiryDetail(tracked, brokerTime)), &effects)
             return nil
         }

@@ -76,7 +76,6 @@ package struct ClusterVerdicts: Sendable {
                 return StuckWork(workItem: workItem, wait: wait, kind: .repeats(series))
             }
             switch wait?.until {
-            case .person where DeliberateBug.personNotCalled.isOn: return nil
             case .person: return StuckWork(workItem: workItem, wait: wait, kind: .needsPerson)
             // Delayed rebalancing is not reported, because the groups work without it.
             case .evidence(let overdueAt) where overdueAt <= now && workItem != .placement:

@@ -156,7 +156,7 @@ package struct CopyRebuilding: RuleComponent {
     }
 
     private func isRebuildingCopy(_ groups: ProtectedGroups, on lagging: [NodeID]) -> Bool {
-        groups.lacksCopies && !groups.outlivesRemoval && !DeliberateBug.copiesNotAwaited.isOn
+        groups.lacksCopies && !groups.outlivesRemoval
             && lagging.contains { nodes[$0].map(isExpectedToCatchUp) ?? false }
     }
 

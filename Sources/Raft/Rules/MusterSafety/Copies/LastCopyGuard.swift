@@ -60,7 +60,6 @@ package struct LastCopyGuard: RuleComponent {
 
     /// The events that update the missing last copies when the node restarts with a different disk.
     package func events(afterStartOn store: StoreID) -> [Event] {
-        if DeliberateBug.lastCopiesForgotten.isOn { return [] }
         var disks = recordedMissingDisks.filter { $0.store != store }
         // Skip a disk that was already removed, because the loss of its copies was accepted then.
         if tombstones[nodeState.identity.store] == nil {

@@ -39,12 +39,11 @@ package struct ChangeConditions: RuleComponent {
         let after = VoterCounts(
             voters: max(0, voters.count + change.gain),
             healthy: staying.count + (change == .promote ? 1 : 0))
-        let usesOldMajority = DeliberateBug.majorityOfOldConfiguration.isOn
         return Proof(
             group: groupID, change: change, node: node, voters: voters, healthy: healthy,
             needed: UInt32(Proof.quorum(of: voters.count)), votersAfter: UInt32(after.voters),
             healthyAfter: UInt32(after.healthy),
-            neededAfter: UInt32(Proof.quorum(of: usesOldMajority ? voters.count : after.voters)),
+            neededAfter: UInt32(Proof.quorum(of: after.voters)),
             floor: UInt32(
                 MinimumVoters(group).votersThatMustRemain(for: change, of: node, after: after)),
             leader: leaderReport?.leader.node, term: group.term,
@@ -262,7 +261,7 @@ package struct ChangeConditions: RuleComponent {
     }
 
     private func refusalIfTooFewVoters(_ proof: Proof) -> Refusal? {
-        guard proof.votersAfter < proof.floor, !DeliberateBug.floorIgnored.isOn else { return nil }
+        guard proof.votersAfter < proof.floor else { return nil }
         return .floor(in: groupID, proof.node, proof.votersAfter, proof.floor)
     }
 

@@ -166,7 +166,7 @@ package final class ObservedGroup: RuleComponent {
     package func isParticipating(_ view: MemberView) -> Bool {
         guard let latestLeaderReport, !reportsOwnFailure(view.member) else { return false }
         if latestLeaderReport.leader.node == view.member.node {
-            return latestLeaderReport.view.confirmed || DeliberateBug.unconfirmedViewTrusted.isOn
+            return latestLeaderReport.view.confirmed
         }
         return view.contactAge.map { $0 <= policy.lease } ?? false
     }
@@ -221,8 +221,7 @@ package final class ObservedGroup: RuleComponent {
                 && !(countsPartlyFailedVoters && failure.extent == .service)
         }
         guard let isBroken else { return false }
-        return isBroken
-            || isStoppedOrLeaderless(member.node) && !DeliberateBug.stoppedServerCounted.isOn
+        return isBroken || isStoppedOrLeaderless(member.node)
     }
 
     func isStoppedOrLeaderless(_ node: NodeID) -> Bool {
@@ -321,7 +320,7 @@ package final class ObservedGroup: RuleComponent {
         if age > policy.observationAgeMax {
             return refusalIfVoterHasForeignData ?? .stale(in: id, age, policy.observationAgeMax)
         }
-        if !latestLeaderReport.view.confirmed && !DeliberateBug.unconfirmedViewTrusted.isOn {
+        if !latestLeaderReport.view.confirmed {
             return .unconfirmed(in: id, latestLeaderReport.leader.node)
         }
         // Check whether a majority follows another leader. Skip this for a leader's first report,

@@ -177,8 +177,7 @@ extension ClusterState {
         _ appendedAt: Timestamp
     ) -> ReportCredibility? {
         guard let reportedIncarnation = groupReport.incarnation,
-            reportedIncarnation != groupState.incarnation,
-            !DeliberateBug.incarnationIgnored.isOn
+            reportedIncarnation != groupState.incarnation
         else { return nil }
         if isAboutEndedIncarnation(groupReport, appendedAt) { return .otherIncarnation }
         if groupState.incarnation != nil {
@@ -209,8 +208,7 @@ extension ClusterState {
         _ groupState: borrowing GroupState
     ) -> Bool {
         guard groupReport.state == .leader, let view = groupReport.view,
-            let old = groupState.configuration,
-            !DeliberateBug.strayBelieved.isOn
+            let old = groupState.configuration
         else { return false }
         let members = view.members.lazy.map { $0.member.withDiskFilledIn(from: observer) }
         guard old.isMajorityAbsent(from: members) else { return false }

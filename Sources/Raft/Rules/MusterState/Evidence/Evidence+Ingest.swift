@@ -93,7 +93,7 @@ extension Evidence {
             }
             unheeded.removeAll { $0.since <= engineSince ?? .zero }
         }
-        guard let newest = breaks.last, !DeliberateBug.evidenceOutlivesGroup.isOn else { return }
+        guard let newest = breaks.last else { return }
         for reset in breaks.reversed() {
             if reset.at < breaksApplied { break }
             let oldest = groups.look(reset.group) { $0.oldest } ?? nil
@@ -232,7 +232,7 @@ extension GroupEvidence {
         if groupReport.term > Term(0), let reported = groupReport.incarnation,
             reported != incarnation
         {
-            if incarnation != nil, !DeliberateBug.incarnationIgnored.isOn { self = GroupEvidence() }
+            if incarnation != nil { self = GroupEvidence() }
             incarnation = reported
         }
         oldest = min(oldest ?? heard.appended, heard.appended)

@@ -50,7 +50,6 @@ extension ClusterState {
             return mayNodeWithDataReturn ? nil : refusalIfForeignData(nodeState)
         }
         if let foreign = refusalIfForeignData(nodeState) { return foreign }
-        if DeliberateBug.problemOutlivesCause.isOn { return nodeState.refused }
         let isReplacing =
             isPlaced
             || changes[node]?.newcomer?.store == nodeState.identity.store
