@@ -138,7 +138,7 @@ let interfaces = [
         "muster", in: "Sources/Interfaces/muster", results, services, ["MusterRequests"],
         ["MusterBacktest", "MusterBackup", "MusterEtcd", "MusterKraft", "MusterRabbit"],
         ["MusterReading", "MusterHTTP", "MusterAPI", "MusterGateway", "MusterRemote"],
-        ["MusterFleet", "MusterDemoCommand", "MusterSimulateCommand", "CGlossary"],
+        ["MusterFleet", "MusterDemoCommand", "CGlossary"],
         ["MusterMember", "MusterFollow"],
         usesJemalloc: true),
     .target(name: "CGlossary", path: "Sources/Interfaces/CGlossary"),
@@ -156,10 +156,9 @@ let simulation = [
         "Simulation/MusterSimulation", rules, ["MusterSafety", "MusterFindings"],
         ["MusterListSimulation"],
         ["MusterManager", "MusterAgent", "MusterViews", "MusterTesting", "MusterFleet"]),
-    module("Simulation/MusterSimulateCommand", ["MusterCommandLine"]),
     program(
         "muster-simulate", in: "Sources/Simulation/muster-simulate", rules,
-        ["MusterSimulation", "MusterCommandLine", "MusterSimulateCommand"], usesJemalloc: true),
+        ["MusterSimulation", "MusterCommandLine"], usesJemalloc: true),
 ]
 
 let support = [

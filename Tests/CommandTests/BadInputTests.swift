@@ -106,7 +106,7 @@ struct BadInputTests {
                 for value in ["x", "3,x", "7,", "1;2", "3 7", "-1", "9223372036854775808"] {
                     let wrong =
                         value.split(separator: ",", omittingEmptySubsequences: false).last ?? ""
-                    let run = try await scene.muster("simulate", "\(option)=\(value)")
+                    let run = try await scene.muster.simulator("simulate", "\(option)=\(value)")
                     #expect(run.status == 64 && run.out.isEmpty, "\(option) \(value)")
                     let sentence = "\(option) needs whole numbers from 0 to"
                     #expect(
@@ -114,7 +114,8 @@ struct BadInputTests {
                         "\(run.err)")
                 }
             }
-            let run = try await scene.muster("simulate", "--calm", "--kept", "3,7", "-o", "json")
+            let run = try await scene.muster.simulator(
+                "simulate", "--calm", "--kept", "3,7", "-o", "json")
             #expect(try run.json()["schedules"] as? Int == 3, "\(run.err)")
         }
     }

@@ -30,6 +30,13 @@ struct Muster {
 
     let folder: URL
     var environment: [String: String]
+    /// The file that is run.
+    var path = Muster.executable.path()
+
+    /// The simulator of the same build.
+    var simulator: Muster {
+        Muster(folder: folder, environment: environment, path: path + "-simulate")
+    }
 
     /// The program from the same build as the tests, in the folder of the test bundle.
     static let executable: URL = {
@@ -81,7 +88,7 @@ final class Running {
         self.words = words
         let pipe = input == nil ? [] : ["/bin/sh", "-c", #"/bin/cat | "$@""#, "sh"]
         process = try Tool(
-            pipe + program + [Muster.executable.path()] + words, in: muster.folder,
+            pipe + program + [muster.path] + words, in: muster.folder,
             environment: muster.environment.merging(environment) { $1 }, input: input ?? Data())
     }
 

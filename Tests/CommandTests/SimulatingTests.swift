@@ -8,7 +8,7 @@ struct SimulatingTests {
     @Test func `after SIGTERM, simulate prints the results of the finished schedules`() async throws
     {
         try await Scene.with { scene in
-            let running = try scene.muster.start(
+            let running = try scene.muster.simulator.start(
                 "simulate", "--calm", "--schedules", "1000000", "--jobs", "2", "-o", "json")
             // If the progress line does not appear in time, a million schedules would run for
             // hours.
@@ -28,7 +28,7 @@ struct SimulatingTests {
 
     @Test func `after SIGINT, simulate --trace also prints its results`() async throws {
         try await Scene.with { scene in
-            let running = try scene.muster.start(
+            let running = try scene.muster.simulator.start(
                 "simulate", "--trace", "--schedules", "1000000", "-o", "json")
             defer { running.signal(SIGKILL) }
             try await running.until("calm\n")

@@ -1,7 +1,7 @@
 import MusterListSimulation
 import Testing
 
-/// A few schedules of `muster simulate --lists`.
+/// A few schedules of `scripts/simulate --lists`.
 @Suite struct ListWorldTests {
     @Test(arguments: UInt64(1)...10)
     func `a random schedule breaks no promise`(seed: UInt64) async throws {

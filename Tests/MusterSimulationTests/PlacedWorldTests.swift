@@ -20,7 +20,7 @@ import Testing
         let summary = await simulation.run()
         for failure in summary.failures {
             Issue.record(
-                "\(failure.failure ?? ""): muster simulate --placed --seed \(failure.seed)")
+                "\(failure.failure ?? ""): scripts/simulate --placed --seed \(failure.seed)")
         }
         #expect(summary.schedules == 60 + Self.kept.count)
         let events = summary.coverage.events
@@ -36,7 +36,7 @@ import Testing
         let summary = await simulation.run()
         for failure in summary.failures {
             Issue.record(
-                "\(failure.failure ?? ""): muster simulate --bad-nodes --seed \(failure.seed)")
+                "\(failure.failure ?? ""): scripts/simulate --bad-nodes --seed \(failure.seed)")
         }
         let repairs = summary.coverage.repairs
         #expect(repairs.least > 10 && repairs.begun > repairs.least)

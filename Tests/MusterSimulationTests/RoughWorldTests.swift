@@ -6,7 +6,8 @@ import Testing
     @Test func `rough schedules keep all promises`() async {
         let summary = await SampledSchedules.rough.value
         for failure in summary.failures {
-            Issue.record("\(failure.failure ?? ""): muster simulate --rough --seed \(failure.seed)")
+            Issue.record(
+                "\(failure.failure ?? ""): scripts/simulate --rough --seed \(failure.seed)")
         }
         #expect(summary.schedules == 60)
     }

@@ -11,7 +11,7 @@ struct WeakEngineTests {
         var changed: [ScheduleOptions] = []
         for seed: UInt64 in Array(1...100) + [849] {
             let outcome = await simulation.run(seed)
-            #expect(outcome.failure == nil, "muster simulate --weak --seed \(seed)")
+            #expect(outcome.failure == nil, "scripts/simulate --weak --seed \(seed)")
             if outcome.coverage.events["nodeJoined"] != nil { changed.append(outcome.options) }
         }
         #expect(Set(changed.flatMap(\.missing.values)) == Set(MissingEvidence.Value.allCases))

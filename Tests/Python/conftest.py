@@ -68,6 +68,12 @@ def muster() -> pathlib.Path:
 
 
 @pytest.fixture(scope="session")
+def simulator() -> pathlib.Path:
+    """The built simulator."""
+    return built.BUILD / "muster-simulate"
+
+
+@pytest.fixture(scope="session")
 def kafka() -> str:
     """The address of a broker that all tests share. Each test uses topics of its own."""
     return os.environ["MUSTER_TEST_KAFKA"]

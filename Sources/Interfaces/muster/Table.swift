@@ -14,11 +14,11 @@ package enum Table {
         "muster", "manages the membership of clustered services and explains its decisions",
         version: Release.version, libraries: [LogChoice.kafkaLibrary],
         discussion: """
-            Nodes and services publish facts, such as starts, stops and the state of their groups. \
-            A manager derives the membership from these facts. It issues commands to add, \
-            synchronise, promote and remove members. It issues no command without a proof that the \
-            cluster keeps its quorum. All decisions are recorded in one log, the journal. Commands \
-            can explain, replay and verify them.
+            Nodes publish events, such as their starts and stops. A manager derives the list of \
+            members from them, and issues commands to add, synchronise and remove members. All \
+            decisions are recorded in one log, the journal. Commands can explain, replay and \
+            verify them. For a Raft store, the manager also changes its voters, and issues no \
+            command without a proof that the store keeps its quorum.
             """,
         examples: [
             .init("status", "show the health of all clusters"), .init("nodes", "list the nodes"),
@@ -31,21 +31,16 @@ package enum Table {
             .init(
                 "Run",
                 [
-                    DevCommand.command, CompanionProgram.demoCommand, ManagerCommand.command,
-                    AgentCheck.command, RunCommand.command, SetupCommands.command,
-                    ServeCommand.command,
-                    TokenCommands.command,
-                    CompanionProgram.simulateCommand,
+                    DevCommand.command, ManagerCommand.command, RunCommand.command,
+                    ServeCommand.command, TokenCommands.command,
                 ]),
             .init(
                 "Show the current state",
                 [
                     StatusCommand.command, ListCommands.clusters, ListCommands.nodes,
-                    NodeCommand.command, ListCommands.groups, PlacementCommand.command,
-                    ListCommands.changes, ListCommands.removals, ListCommands.proposals,
-                    ListCommands.commands, PolicyCommand.command,
-                    ManagersCommand.command, FollowCommand.command, WatchCommand.command,
-                    WaitCommand.command,
+                    NodeCommand.command, ListCommands.changes, ListCommands.removals,
+                    ListCommands.proposals, PolicyCommand.command, ManagersCommand.command,
+                    FollowCommand.command, WatchCommand.command, WaitCommand.command,
                 ]),
             .init(
                 "Examine the history",
@@ -56,7 +51,7 @@ package enum Table {
                     ReplayCommand.command, VerifyCommand.command, BacktestCommand.command,
                 ]),
             .init("Publish events", [PublishCommands.command, SchemasCommand.command]),
-            .init("Request changes", RequestCommands.all + [UpgradeCommand.command]),
+            .init("Request changes", RequestCommands.common),
             .init(
                 "Check and repair",
                 [
@@ -64,13 +59,19 @@ package enum Table {
                     BackupCommands.backup, BackupCommands.restore,
                     RebaseCommand.command,
                 ]),
+            .init(
+                "For Raft stores",
+                [
+                    CompanionProgram.demoCommand, AgentCheck.command, SetupCommands.command,
+                    ListCommands.groups, PlacementCommand.command, ListCommands.commands,
+                ] + RequestCommands.ofRaft + [UpgradeCommand.command]),
         ],
         mostUsed: [
-            "status", "nodes", "groups", "members", "why", "log", "configure", "add", "remove",
-            "hold",
+            "manager", "run", "publish", "follow", "status", "nodes", "drain", "why", "members",
+            "verify",
         ], foreignCommands: ForeignCommands.all, glossary: Glossary.terms())
 
     /// The commands that the HTTP API offers.
     package static let api: APICommands = .init(
-        among: program.commands, requests: RequestCommands.all)
+        among: program.commands, requests: RequestCommands.common + RequestCommands.ofRaft)
 }

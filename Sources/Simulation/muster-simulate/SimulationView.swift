@@ -49,7 +49,7 @@ struct SimulationView {
 
     /// The command line that repeats the schedule with its remaining faults.
     private func again(_ outcome: Simulation.Outcome) -> String {
-        var again = "muster simulate --seed \(outcome.seed)" + kinds.map { " --\($0)" }.joined()
+        var again = "scripts/simulate --seed \(outcome.seed)" + kinds.map { " --\($0)" }.joined()
         if let only = outcome.options.only {
             again += " --only " + (only.isEmpty ? "0" : only.map { "\($0)" }.joined(separator: ","))
         }

@@ -2,11 +2,10 @@ import Glibc
 import MusterCommandLine
 import MusterModel
 import MusterRuntime
-import MusterSimulateCommand
 import MusterSimulation
 import MusterWire
 
-/// The simulator. `muster simulate` starts this program.
+/// The simulator, a tool for Muster's developers. `scripts/simulate` builds and starts it.
 @main
 struct Simulator {
     static func main() async {

@@ -114,7 +114,7 @@ class InstallTests(unittest.TestCase):
             files = {str(path.relative_to(folder.root)) for path in folder.root.rglob("*") if path.is_file()}
             pages = {name for name in files if name.startswith("usr/share/man/")}
             self.assertEqual(files - pages, {
-                "usr/bin/muster", "usr/libexec/muster/muster-simulate", "usr/share/bash-completion/completions/muster", "usr/share/zsh/vendor-completions/_muster",
+                "usr/bin/muster", "usr/share/bash-completion/completions/muster", "usr/share/zsh/vendor-completions/_muster",
                 "usr/share/fish/vendor_completions.d/muster.fish", "usr/lib/sysusers.d/muster.conf",
                 "usr/share/muster/muster-alerts.yaml", "usr/share/muster/muster-dashboard.json", "usr/share/muster/nginx.conf",
                 "usr/share/muster/nginx-log.conf",

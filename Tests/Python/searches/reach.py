@@ -1,4 +1,4 @@
-"""Checks the tables of `muster simulate`: whether its schedules reached the expected situations.
+"""Checks the tables of `scripts/simulate`: whether its schedules reached the expected situations.
 
 A simulation without errors proves little if the faults no longer occur in critical situations.
 """

@@ -36,10 +36,10 @@ def simulations():
 
 
 @pytest.fixture
-def simulate(muster, seed):
+def simulate(simulator, seed):
     def simulate(modes, count, kept) -> str:
         options = [f"--{mode}" for mode in modes] + (["--kept", ",".join(kept)] if kept else [])
-        return succeed(muster, "simulate", *options, "--seed", seed, "--schedules", count, "--jobs", 2)
+        return succeed(simulator, "simulate", *options, "--seed", seed, "--schedules", count, "--jobs", 2)
 
     return simulate
 

@@ -1,4 +1,4 @@
-"""The schedules of `muster simulate` that have shown a fault."""
+"""The schedules of `scripts/simulate` that have shown a fault."""
 from fixtures.built import ROOT
 
 ORDINARY = (ROOT / "Tests/simulated-seeds.txt").read_text().split()

@@ -9,12 +9,12 @@ import MusterViews
 
 /// The commands that send a request to the managers.
 enum RequestCommands {
-    static let all = [
-        configure, add, remove, replace, promote, demote, transfer, cancel, extend, hold, permit,
-        finish,
-        release,
-        drain, move, place, pause, resume, retry, approve, adopt, forget, readdress,
+    static let common = [
+        configure, add, remove, replace, cancel, extend, hold, release, drain, pause, resume, retry,
+        approve, adopt, forget,
     ]
+
+    static let ofRaft = [promote, demote, transfer, permit, finish, move, place, readdress]
 
     // MARK: Members
 

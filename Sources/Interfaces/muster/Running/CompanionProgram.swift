@@ -2,40 +2,29 @@ import Glibc
 import MusterCommandLine
 import MusterDemoCommand
 import MusterRuntime
-import MusterSimulateCommand
 
-/// A separate program for a command that production does not need. It is in the same folder as
+/// `muster demo` runs in a separate program, because production does not need it. That is in the same folder as
 /// `muster` after a build, and in `libexec` in an installed package.
-struct CompanionProgram {
-    let name: String
-    /// What the program is, for an error message.
-    let purpose: String
-
-    static let simulateCommand = SimulateCommand.command { call in
-        try CompanionProgram(name: "muster-simulate", purpose: "the simulator")
-            .replaceProcess(call)
-    }
+enum CompanionProgram {
+    private static let name = "muster-demo"
 
     static let demoCommand = DemoCommand.command(beside: SampleCommands.all) { _, call in
-        try CompanionProgram(name: "muster-demo", purpose: "the demonstration")
-            .replaceProcess(call, adding: ["--\(DemoCommand.program.name)", ownPath()])
+        try replaceProcess(call)
     }
 
     /// Replaces this process by the program, which gets the same command and options.
-    private func replaceProcess(_ call: Invocation, adding options: [String] = []) throws -> Never {
-        let muster = try Self.ownPath()
+    private static func replaceProcess(_ call: Invocation) throws -> Never {
+        let muster = try RealPath.of("/proc/self/exe")
         let folder = muster[..<(muster.lastIndex(of: "/") ?? muster.startIndex)]
-        let words = call.path + Self.given(call) + options
+        let words = call.path + given(call) + ["--\(DemoCommand.program.name)", muster]
         for path in ["\(folder)/\(name)", "\(folder)/../libexec/muster/\(name)"] {
-            Self.start([path] + words)
+            start([path] + words)
         }
         let reason = String(cString: strerror(errno))
         throw CommandError(
-            .failed, "\(purpose), a program named \(name), cannot be started: \(reason)",
+            .failed, "the demonstration, a program named \(name), cannot be started: \(reason)",
             advice: "build it with: swift build --product \(name)")
     }
-
-    private static func ownPath() throws -> String { try RealPath.of("/proc/self/exe") }
 
     /// Returns only if the process could not be replaced; `errno` says why.
     private static func start(_ words: [String]) {

@@ -1,4 +1,4 @@
-internal import MusterCommandLine
+import MusterCommandLine
 
 // The result of a run of the simulator, and how it is printed.
 

@@ -1,12 +1,9 @@
-package import MusterCommandLine
+import MusterCommandLine
 
 /// `simulate`: checks Muster's safety rules under simulated faults.
-///
-/// The program `muster` knows the command and its options. The program `muster-simulate` contains
-/// the simulator and runs the command.
-package enum SimulateCommand {
+enum SimulateCommand {
     /// The command with its implementation.
-    package static func command(run: @escaping Command.Run) -> Command {
+    static func command(run: @escaping Command.Run) -> Command {
         Command(
             "simulate", "test Muster in a simulated environment with random faults",
             discussion: """
