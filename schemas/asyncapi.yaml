@@ -130,20 +130,12 @@ channels:
         "$ref": "#/components/messages/placeRequested"
       cancelMoveRequested:
         "$ref": "#/components/messages/cancelMoveRequested"
-      holdUntilBackRequested:
-        "$ref": "#/components/messages/holdUntilBackRequested"
-      holdUntilFinishedRequested:
-        "$ref": "#/components/messages/holdUntilFinishedRequested"
+      permitRequested:
+        "$ref": "#/components/messages/permitRequested"
       finishRequested:
         "$ref": "#/components/messages/finishRequested"
       readdressRequested:
         "$ref": "#/components/messages/readdressRequested"
-      memberListRequested:
-        "$ref": "#/components/messages/memberListRequested"
-      claimRequested:
-        "$ref": "#/components/messages/claimRequested"
-      pauseClaimRequested:
-        "$ref": "#/components/messages/pauseClaimRequested"
     bindings:
       kafka:
         topicConfiguration:
@@ -736,7 +728,7 @@ components:
     releaseRequested:
       name: muster.releaseRequested.v1
       title: releaseRequested
-      summary: "End the hold of a node, and use it for replicas again."
+      summary: "End a hold, a permit or the drain of a node."
       traits:
         - "$ref": "#/components/messageTraits/cloudEvent"
         - "$ref": "#/components/messageTraits/clusterKey"
@@ -854,28 +846,17 @@ components:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
           "$ref": "./muster.cancelMoveRequested.v1.json"
-    holdUntilBackRequested:
-      name: muster.holdUntilBackRequested.v1
-      title: holdUntilBackRequested
-      summary: "Allow a node to stop, and hold it until it has been away and has caught up."
+    permitRequested:
+      name: muster.permitRequested.v1
+      title: permitRequested
+      summary: "Allow a node to stop until the work on it is finished."
       traits:
         - "$ref": "#/components/messageTraits/cloudEvent"
         - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
-          "$ref": "./muster.holdUntilBackRequested.v1.json"
-    holdUntilFinishedRequested:
-      name: muster.holdUntilFinishedRequested.v1
-      title: holdUntilFinishedRequested
-      summary: "Allow a node to stop, and hold it until the same principal says that the work is finished."
-      traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
-      payload:
-        schemaFormat: "application/schema+json;version=draft-2020-12"
-        schema:
-          "$ref": "./muster.holdUntilFinishedRequested.v1.json"
+          "$ref": "./muster.permitRequested.v1.json"
     finishRequested:
       name: muster.finishRequested.v1
       title: finishRequested
@@ -898,39 +879,6 @@ components:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
           "$ref": "./muster.readdressRequested.v1.json"
-    memberListRequested:
-      name: muster.memberListRequested.v1
-      title: memberListRequested
-      summary: "Change the cluster's policy, including membership, liveness or sync."
-      traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
-      payload:
-        schemaFormat: "application/schema+json;version=draft-2020-12"
-        schema:
-          "$ref": "./muster.memberListRequested.v1.json"
-    claimRequested:
-      name: muster.claimRequested.v1
-      title: claimRequested
-      summary: "Begin, renew or end a named permit or hold of a node."
-      traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
-      payload:
-        schemaFormat: "application/schema+json;version=draft-2020-12"
-        schema:
-          "$ref": "./muster.claimRequested.v1.json"
-    pauseClaimRequested:
-      name: muster.pauseClaimRequested.v1
-      title: pauseClaimRequested
-      summary: "Begin, renew or end a named pause of automation."
-      traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
-      payload:
-        schemaFormat: "application/schema+json;version=draft-2020-12"
-        schema:
-          "$ref": "./muster.pauseClaimRequested.v1.json"
     journal:
       name: muster.journal.v1
       title: journal
