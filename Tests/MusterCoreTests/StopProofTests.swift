@@ -59,7 +59,7 @@ struct StopProofTests {
         world.evidence.groups.update(VotingGroup.group) { $0.view?.view.confirmed = true }
         world.hearAll()
         world[2].isRunning = false
-        world.send(.release(node: names[2]))
+        world.send(world.named(.release(node: names[2])))
         world.decide(.wake(.request(id)))
         #expect(world.outcome(of: id) == nil)
         world.pass()
