@@ -51,7 +51,9 @@ struct EngineLimitsTests: Deciding {
 
     @Test(arguments: [true, false])
     mutating func `a group of three spares one node at a time`(_ isHeld: Bool) {
-        report(ProtectedGroups("s", copies: [one, two, three]), by: three)
+        for node in [one, two, three] {
+            report(ProtectedGroups("s", copies: [one, two, three]), by: node)
+        }
         #expect(ask(isHeld ? hold(one) : .remove(node: one)) == nil)
         #expect(ask(hold(two)) == .protectedQuorum)
         #expect(ask(.remove(node: two)) == .protectedQuorum)
@@ -59,6 +61,7 @@ struct EngineLimitsTests: Deciding {
     }
 
     @Test mutating func `a removal waits if a copy falls behind after its beginning`() {
+        report(isListed: true, by: one)
         #expect(ask(.remove(node: one)) == nil)
         report(ProtectedGroups("s", copies: [one, three], behind: [two]), by: three)
         #expect(issuesCommand() == false)

@@ -17,6 +17,7 @@ struct SecondMemberTests {
         inventory.ids = [second, owner].map {
             .init($0.text, store: VotingGroup.identity($0).store)
         }
+        inventory.isListed = true
         scene.state.nodes[second] = nil
         scene.state.nodes.update(owner) { $0.inventory = inventory }
         scene.state.tombstones[VotingGroup.identity(owner).store] = Tombstone(

@@ -128,7 +128,10 @@ package struct ProtectedCopies: RuleComponent {
     /// The other nodes show whether the engine places copies at all. So etcd, for example, never waits.
     private func refusalIfCopiesAreUnknown(on node: NodeID) -> Refusal? {
         guard nodes.look(node, isObserved) != true,
-            nodes.hasValue({ $0.inventory?.showsThatRemovalsLoseCopies == true }),
+            nodes.hasValue({
+                $0.inventory?.showsThatRemovalsLoseCopies == true
+                    && cluster.belongsToCluster($0.identity.node)
+            }),
             serverLiveness.refusalIfLeaderReaches(node) != nil
         else { return nil }
         return .protectedQuorum(node, "")
