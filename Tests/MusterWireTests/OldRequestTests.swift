@@ -65,6 +65,22 @@ struct OldRequestTests {
         #expect(again.event.type != incoming.event.type)
     }
 
+    @Test(arguments: [
+        #"holdUntilBackRequested.v1","node":"n1""#,
+        #"holdUntilFinishedRequested.v1","node":"n1""#,
+        #"claimRequested.v1","node":"n1","operation":"permit","name":"work""#,
+        #"claimRequested.v1","node":"n1","operation":"hold","name":"work""#,
+    ])
+    func `a waiting request is written again with the same bytes`(_ old: String) throws {
+        let present = String(decoding: Sample.waitingRequest.json(), as: UTF8.self)
+        let stored = present.replacing(#"permitRequested.v1","node":"n1""#, with: old)
+        try #require(stored != present)
+        let waiting = try reading(stored, .exact) { value throws(JSONReadError) in
+            try WaitingRequest(reading: value)
+        }
+        #expect(String(decoding: waiting.json(), as: UTF8.self) == stored)
+    }
+
     @Test func `a request about a named claim still needs its name`() {
         #expect(throws: JSONReadError.self) {
             try read("claim", #""node":"n3","operation":"release""#)

@@ -14,6 +14,8 @@ package struct WaitingRequest: Hashable, Sendable {
     /// The groups that its node listed then, and whose members nobody had reported; nil if the node
     /// had no groups at all.
     package var unreported: [GroupID]?
+    /// The old type under which an earlier release has stored the request; nil for a present type. No rule reads it.
+    package var oldType: String?
 
     /// How many requests of a cluster can wait. Further ones are refused at once.
     package static let countMax = 256

@@ -10,7 +10,7 @@ extension Decision {
     /// - Parameter state: the state before the decision.
     package func isLegacyEquivalent(of decided: [Event], in state: ClusterState) -> Bool {
         let decided = decided.map(\.withoutEndingCause)
-        if decided == events { return true }
+        if decided == events.map(\.withoutOldRequestType) { return true }
         return !events.contains(where: \.setsSeats)
             && (state.hasLegacySteps || events.contains(where: \.hasLegacySteps))
             && decided.flatMap(\.normalizedForAudit) == events.flatMap(\.normalizedForAudit)
@@ -18,6 +18,12 @@ extension Decision {
 }
 
 extension Event {
+    fileprivate var withoutOldRequestType: Event {
+        guard case .request(.waits(var waiting)) = self else { return self }
+        waiting.oldType = nil
+        return .request(.waits(waiting))
+    }
+
     fileprivate var withoutEndingCause: Event {
         func stripped(_ refusal: Refusal?) -> Refusal? {
             var refusal = refusal
