@@ -45,7 +45,8 @@ struct FitnessTests {
 
     @Test(arguments: [
         (smallQuota, false),
-        (EngineSetting("quota", .limit(value: 8, atLeast: nil)), true),
+        (EngineSetting("quota", .limit(value: 79, atLeast: nil)), false),
+        (EngineSetting("quota", .limit(value: 80, atLeast: nil)), true),
         (EngineSetting("quota", .limit(value: nil, atLeast: 100)), true),
         (EngineSetting("accounts", .names(value: ["b"], contains: [])), false),
         (EngineSetting("accounts", .names(value: ["a"], contains: [])), true),
@@ -63,6 +64,31 @@ struct FitnessTests {
             #expect(refusal?.settings?.map(\.name) == (fits ? nil : [setting.name]))
             #expect(fits || refusal?.sentence.contains(setting.name) == true)
         }
+    }
+
+    @Test(
+        arguments: [
+            (40, nil, 39, "at least 40"), (40, nil, 40, nil), (40, 60, 40, "at least 60"),
+            (nil, nil, 79, "at least 80"), (EngineSetting.unlimited, nil, 80, nil),
+        ] as [(UInt64?, UInt64?, UInt64, String?)])
+    mutating func `a limit has to reach the smallest of the members, and what they demand`(
+        second: UInt64?, demand: UInt64?, own: UInt64, complaint: String?
+    ) throws {
+        world.state.nodes[VotingGroup.name(2)]?.settings = [
+            EngineSetting("quota", .limit(value: second, atLeast: demand))
+        ]
+        try report(EngineSetting("quota", .limit(value: own, atLeast: nil)))
+        let refusal = world.ask(add)
+        #expect(refusal?.code == (complaint == nil ? nil : .unfit))
+        #expect(complaint.map { refusal?.sentence.contains($0) == true } ?? true)
+    }
+
+    @Test mutating func `members without a limit admit no newcomer that has one`() throws {
+        world.state.nodes[member]?.settings = [
+            EngineSetting("quota", .limit(value: EngineSetting.unlimited, atLeast: nil))
+        ]
+        try report(Self.smallQuota)
+        #expect(world.ask(add)?.sentence.contains("the members have no limit") == true)
     }
 
     @Test(arguments: [("3.10.9", false), ("3.10.8", true)])

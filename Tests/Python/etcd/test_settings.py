@@ -1,11 +1,10 @@
 """Tests members of a real etcd whose settings are not the default."""
-import base64
 import shutil
 
 import pytest
 from fixtures.patience import wait_for
 
-from etcd.agents import Members, post
+from etcd.agents import Members
 from etcd.harness import TIMES, EtcdMuster
 
 pytestmark = pytest.mark.step("etcd-settings", "etcd")
@@ -39,14 +38,15 @@ def refusal(muster, *words):
     return answer.stdout + answer.stderr
 
 
-def test_a_newcomer_needs_room_for_the_database_and_the_release_of_the_policy():
-    with Members(3) as etcd, EtcdMuster() as muster:
-        for _ in range(6):
-            post(etcd.leader().client, "kv/put", {"key": "a2V5", "value": base64.b64encode(bytes(1_000_000)).decode()})
+def test_a_newcomer_needs_the_smallest_quota_of_the_members_and_the_release_of_the_policy():
+    etcd = Members(3)
+    for server, quota in zip(etcd.servers, (-1, 40_000_000, 80_000_000), strict=True):
+        server.options = [f"--quota-backend-bytes={quota}"]
+    with etcd, EtcdMuster() as muster:
         manage(etcd, muster)
-        small, sufficient = start_spare(etcd, muster, 4_000_000), start_spare(etcd, muster, 40_000_000)
+        small, sufficient = start_spare(etcd, muster, 39_000_000), start_spare(etcd, muster, 40_000_000)
         keeper = muster.processes[-1]
-        assert "its quota-backend-bytes is 4000000" in refusal(muster, "add", small)
+        assert "its quota-backend-bytes is 39000000, and the members need at least 40000000" in refusal(muster, "add", small)
         assert "--risk-settings" in refusal(muster, "replace", "e1", "--with", small)
         muster.run("configure", "--release-min", "3.99")
         assert "release-min is 3.99" in refusal(muster, "add", sufficient)

@@ -7,6 +7,7 @@ package import MusterModel
 /// members. A server that is older than the cluster's version ends at its start.
 package enum EtcdSettings {
     private static let quotaName = "quota-backend-bytes"
+    private static let quotaMetric = "etcd_server_quota_backend_bytes "
     private static let quotaDefault: UInt64 = 2 << 30
 
     /// What a running member has, and what it demands of a newcomer.
@@ -14,18 +15,14 @@ package enum EtcdSettings {
     /// - Parameter metrics: the text of `/metrics`.
     package static func ofMember(release: String, metrics: String) -> [EngineSetting] {
         let lines = metrics.split(separator: "\n")
-        func bytes(_ metric: String) -> UInt64? {
-            let value = lines.first { $0.hasPrefix(metric + " ") }?.dropFirst(metric.count + 1)
-            return value.flatMap { Double($0) }.flatMap { UInt64(exactly: $0) }
-        }
-        let quota = bytes("etcd_server_quota_backend_bytes")
-        let needed = bytes("etcd_mvcc_db_total_size_in_bytes").map {
-            min(room(forDatabaseOf: $0), quota ?? .max)
-        }
+        let quota = lines.first { $0.hasPrefix(quotaMetric) }
+            .flatMap { Double($0.dropFirst(quotaMetric.count)) }
+            // A negative value turns the quota off.
+            .flatMap { $0 < 0 ? EngineSetting.unlimited : UInt64(exactly: $0) }
         let agreed = lines.first { $0.hasPrefix("etcd_cluster_version{") && $0.hasSuffix(" 1") }?
             .split(separator: "\"").dropFirst().first
         return [
-            EngineSetting(quotaName, .limit(value: quota, atLeast: needed)),
+            EngineSetting(quotaName, .limit(value: quota, atLeast: nil)),
             EngineSetting(
                 EngineSetting.releaseName,
                 .release(value: release.isEmpty ? nil : release, atLeast: agreed.map(String.init))),
@@ -48,12 +45,5 @@ package enum EtcdSettings {
             EngineSetting(
                 EngineSetting.releaseName, .release(value: release.map(String.init), atLeast: nil)),
         ]
-    }
-
-    /// A power of two that leaves a quarter for growth during the join. It changes rarely.
-    private static func room(forDatabaseOf bytes: UInt64) -> UInt64 {
-        var room: UInt64 = 1 << 20
-        while room / 5 * 4 < bytes, room < 1 << 62 { room *= 2 }
-        return room
     }
 }

@@ -3,8 +3,8 @@
 /// Each node states the value that its server has, or would have at its start. A member also states what
 /// a newcomer needs, because only the engine knows which differences do harm.
 ///
-/// For example, a member of etcd has a quota of 8 GB, and uses 3 GB of it. A newcomer with 4 GB fits, and
-/// one with 2 GB does not.
+/// A newcomer's limit may never be below the smallest limit of the members. For example, the members of an
+/// etcd have quotas of 4 GB and 8 GB. A newcomer with 4 GB fits, and one with 2 GB does not.
 package struct EngineSetting: Hashable, Sendable {
     package var name: String
     package var relation: Relation
@@ -18,6 +18,8 @@ package struct EngineSetting: Hashable, Sendable {
 
     /// The name of the setting with the engine's own release.
     package static let releaseName = "release"
+    /// The value of a limit that is switched off.
+    package static let unlimited = UInt64.max
 
     package init(_ name: String, _ relation: Relation) {
         self.name = name

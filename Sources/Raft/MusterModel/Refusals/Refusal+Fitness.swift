@@ -18,9 +18,10 @@ extension Refusal {
     private static func difference(of setting: EngineSetting, releaseMin: String) -> String {
         let subject = "its \(setting.name)"
         switch setting.relation {
+        case .limit(let value?, EngineSetting.unlimited?):
+            return "\(subject) is \(value), and the members have no limit"
         case .limit(let value?, let least?):
-            return "\(subject) is \(value), and the present data alone needs \(least), so use the "
-                + "value that the members have"
+            return "\(subject) is \(value), and the members need at least \(least)"
         case .release(let value?, let least?) where least == releaseMin:
             return "\(subject) is \(value), and the policy's release-min is \(least)"
         case .release(let value?, let least?):

@@ -37,7 +37,10 @@ package struct NewcomerFitness: RuleComponent {
     {
         switch own.relation {
         case .limit(let value?, _):
-            var needed: UInt64 = 0
+            // The data grows until it meets the smallest limit, so a newcomer must not lower that one.
+            var limits: [UInt64] = []
+            for case .limit(let limit?, _) in demands { limits.append(limit) }
+            var needed = limits.min() ?? 0
             for case .limit(_, let least?) in demands { needed = max(needed, least) }
             if value >= needed { return nil }
             return EngineSetting(own.name, .limit(value: value, atLeast: needed))
