@@ -64,16 +64,39 @@ struct ReplenishmentTests {
         #expect(scene.state.changes.isEmpty && scene.failures == [.copiesMissing])
     }
 
-    @Test mutating func `a copy that gets no new place holds a removal up for two leases`() throws {
+    @Test mutating func `a removal is not done if the new copy is on a node that was down before`()
+    {
+        scene.goDown(nodes[3])
+        scene.state.at = scene.state.at + .seconds(1)
         removeUntilCopyIsDropped()
-        scene.state.at = try scene.state.at + #require(scene.state.policy).lease * 2
+        scene.report(
+            CopyScene.stream("s", on: staying, behind: [nodes[3]], wanted: 3), by: nodes[0])
         scene.work()
-        #expect(scene.state.changes.isEmpty && scene.failures.isEmpty)
+        #expect(scene.state.changes.isEmpty && scene.failures == [.copiesMissing])
+    }
+
+    @Test mutating func `a removal is not done if a copy gets no place within two leases`() throws {
+        removeUntilCopyIsDropped()
+        try pass { $0.lease * 2 }
+        #expect(scene.state.changes.isEmpty && scene.failures == [.copiesMissing])
+    }
+
+    @Test mutating func `a report from before the removal does not make it done`() throws {
+        removeFromGroup()
+        try pass { $0.lease * 2 }
+        #expect(!scene.state.changes.isEmpty)
+        try pass { $0.catchUpTimeout }
+        #expect(scene.state.changes.isEmpty && scene.failures == [.copiesMissing])
     }
 
     private var staying: [NodeID] { [nodes[0], nodes[2]] }
 
-    private mutating func removeUntilCopyIsDropped() {
+    private mutating func pass(_ duration: (Policy) -> Duration) throws {
+        scene.state.at = try scene.state.at + duration(#require(scene.state.policy))
+        scene.work()
+    }
+
+    private mutating func removeFromGroup() {
         let gone = nodes[1]
         scene.report(CopyScene.stream("s", on: staying + [gone], wanted: 3), by: nodes[0])
         scene.state.nodes.update(gone) { $0.liveness = .down }
@@ -84,6 +107,10 @@ struct ReplenishmentTests {
         scene.work()
         // The engine has not chosen another node yet.
         #expect(!scene.state.isVoter(gone, in: VotingGroup.group) && !scene.state.changes.isEmpty)
+    }
+
+    private mutating func removeUntilCopyIsDropped() {
+        removeFromGroup()
         scene.report(CopyScene.stream("s", on: staying, wanted: 3), by: nodes[0])
         scene.work()
         #expect(!scene.state.changes.isEmpty)

@@ -530,7 +530,7 @@ class CountTests(Copies, unittest.TestCase):
     def test_zone_tags_that_keep_a_stream_at_two_of_three_are_named(self):
         self.edit_common("jetstream { ", 'jetstream { unique_tag: "zone:", ')
         self.begin(4, [f'server_tags: ["zone:{zone}"]\n' for zone in "aabc"])
-        self.muster("remove", self.nodes.pop("n4").name, "--timeout", "5m", code=None)
+        self.assertIn("copiesMissing", self.muster("remove", self.nodes.pop("n4").name, "--timeout", "5m", code=6))
         self.assertIn("3", self.wait_for_status("APP/orders"))
         self.assertNotEqual(self.muster_code("status"), 0)
         entry = self.reported(self.nodes["n3"], "APP/orders")

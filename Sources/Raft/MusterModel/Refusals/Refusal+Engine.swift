@@ -64,9 +64,9 @@ extension Refusal {
 
     package static let copiesMissing = RefusalReason(
         .copiesMissing,
-        .init("4.13", "a removal is done only if the copies that it has cost are whole")
+        .init("4.13", "a removal is done only if the protected groups have their copies")
     ) { (_, node: NodeID, groups: String) in
-        "\(node) has been removed, but the engine has not completed the new copies of \(groups). "
+        "\(node) has been removed, but copies of \(groups) are missing. "
             + "`muster status` shows what they lack"
     }
 

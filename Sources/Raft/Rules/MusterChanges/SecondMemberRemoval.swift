@@ -80,7 +80,9 @@ struct SecondMemberRemoval: ComponentWithAllocator {
             changes[owner.identity.node] == nil, owner.removal == nil
         else { return nil }
         let removed = NodeEvent.removed(owner.identity.node, store: change.store, reason: .replaced)
-        return removal.eventsToEnd(nil).appending([.node(removed)])
+        let missing = CopyRebuilding(situation).refusalIfCopiesAreMissing(after: change)
+        return NonEmptyEvents(.change(.ended(change.node, nil)))
+            .appending(change.eventsAnsweringRequests(missing) + [.node(removed)])
     }
 
     /// For a node whose replaced disk has returned and displaced its newer disk: the protected

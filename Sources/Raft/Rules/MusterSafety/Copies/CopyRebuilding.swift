@@ -51,22 +51,20 @@ package struct CopyRebuilding: RuleComponent {
         // If the disk was removed earlier, this change only stops its server, and no copy has to be
         // rebuilt.
         guard lastStepTime != nil || tombstones[change.store] == nil else { return nil }
-        let reported = reportsOfRunningNodes.filter { $0.wanted != nil }
-        let pending = reported.filter(isRebuildingCopy)
+        let pending = reportsOfRunningNodes.filter(isRebuildingCopy)
         if !pending.isEmpty {
             return .wait(
                 waitBuilder.wait(
                     for: refusalWhileRebuilding(copiesOf: pending),
                     since: lastStepTime ?? change.began))
         }
-        // Wait two leases, so that the engine can choose new servers for the copies and the agents
-        // can report them. Meanwhile a report may lack both the old and the new server, except where
-        // Muster places replicas: there the engine still counts the old one.
-        let unplaced = reported.filter { !$0.belongsToEngine }
-            .filter { $0.isOn(change.node) || $0.hasUnplacedCopies && !cluster.isPlaced }
-        guard let lastStepTime, !change.isInPlace, !unplaced.isEmpty,
-            case let end = lastStepTime + policy.lease * 2, !situation.hasReached(end)
-        else { return nil }
+        let unplaced = groupsWithUnplacedCopies(after: change)
+        guard let lastStepTime, !unplaced.isEmpty else { return nil }
+        // Two leases let the engine choose new servers, and the agents report them. A report that still
+        // lists the old server is older than the removal, except where Muster places replicas.
+        let awaitsReport = !cluster.isPlaced && unplaced.contains { lists($0, removedBy: change) }
+        let end = lastStepTime + (awaitsReport ? policy.catchUpTimeout : policy.lease * 2)
+        if situation.hasReached(end) { return nil }
         return .wait(Wait(.refusal(refusalWhileRebuilding(copiesOf: unplaced)), until: .time(end)))
     }
 
@@ -97,17 +95,18 @@ package struct CopyRebuilding: RuleComponent {
 
     /// Why a removal or replacement fails at the end of its wait for copies; nil if it is done.
     ///
-    /// The wait also ends without whole copies: if the server of a new copy fails, or if no copy begins.
+    /// The wait also ends without whole copies: if the server of a copy does not work, or if no copy
+    /// begins. A copy on another departing node is left to the change of that node.
     package func refusalIfCopiesAreMissing(after change: Change) -> Refusal? {
         let node = change.node
-        let interrupted = reportsOfRunningNodes.filter { groups in
-            groups.lacksCopies && !groups.belongsToEngine
-                && groups.behind.contains { hasFailed($0, during: change) }
+        var missing = reportsOfUserGroups.filter { groups in
+            groups.lacksCopies && groups.behind.contains { nodes[$0].map(stays) ?? true }
         }
-        let notBegun =
-            isRecordedAndWaiting(change)
-            ? groupsAwaitingPlace(without: node).filter { !$0.copies.contains(node) } : []
-        let missing = interrupted + notBegun
+        if !cluster.isPlaced {
+            missing += groupsWithUnplacedCopies(after: change)
+        } else if isRecordedAndWaiting(change) {
+            missing += groupsAwaitingPlace(without: node).filter { !$0.copies.contains(node) }
+        }
         return missing.isEmpty
             ? nil : .copiesMissing(node, missing.map { $0.harm(.shortage) }.subject)
     }
@@ -121,12 +120,16 @@ package struct CopyRebuilding: RuleComponent {
             && !cluster.isMember(change.node)
     }
 
-    /// A node that was down before the change has not been chosen for one of its copies.
-    private func hasFailed(_ node: NodeID, during change: Change) -> Bool {
-        guard node != change.node, let nodeState = nodes[node], stays(nodeState),
-            !isExpectedToCatchUp(nodeState)
-        else { return false }
-        return node == change.newcomer?.node || nodeState.livenessSince > change.began
+    /// The groups for which no report shows a successor of the removed copy. Where Muster places
+    /// replicas, the engine still counts the old server at this time.
+    private func groupsWithUnplacedCopies(after change: Change) -> [ProtectedGroups] {
+        reportsOfUserGroups.filter {
+            lists($0, removedBy: change) || $0.hasUnplacedCopies && !cluster.isPlaced
+        }
+    }
+
+    private func lists(_ groups: ProtectedGroups, removedBy change: Change) -> Bool {
+        !change.isInPlace && groups.isOn(change.node)
     }
 
     private func groupsAwaitingPlace(without node: NodeID) -> [ProtectedGroups] {
@@ -137,9 +140,7 @@ package struct CopyRebuilding: RuleComponent {
     private var groupsWithFreeServer: [ProtectedGroups] {
         let servers = nodes.values.filter { isRunningAndNotLeaving($0) && !$0.reportsTrouble }
             .map(\.identity.node).filter { cluster.isInAnyGroup($0) }
-        return reportsOfRunningNodes.filter { groups in
-            groups.wanted != nil && !groups.belongsToEngine && !servers.allSatisfy(groups.isOn)
-        }
+        return reportsOfUserGroups.filter { !servers.allSatisfy($0.isOn) }
     }
 
     private func refusalWhileRebuilding(copiesOf groups: [ProtectedGroups]) -> Refusal {
@@ -149,6 +150,11 @@ package struct CopyRebuilding: RuleComponent {
     private var reportsOfRunningNodes: [ProtectedGroups] {
         nodes.values.filter { $0.inventory != nil && isRunningAndNotLeaving($0) }
             .flatMap { $0.inventory?.protected ?? [] }.filter { !$0.outlivesRemoval }
+    }
+
+    /// Only those that tell how many copies they want.
+    private var reportsOfUserGroups: [ProtectedGroups] {
+        reportsOfRunningNodes.filter { $0.wanted != nil && !$0.belongsToEngine }
     }
 
     private func isRebuildingCopy(_ groups: ProtectedGroups) -> Bool {
