@@ -1,4 +1,4 @@
-"""Tests with real servers of NATS that no removal deletes or resets a consumer without a person."""
+"""Tests with real servers of NATS that no removal or join deletes or resets a consumer without a person."""
 import json
 import unittest
 
@@ -104,6 +104,30 @@ class ConsumerTests(Copies, unittest.TestCase):
                     self.put_consumer(name, durable_name=name, deliver_policy="by_start_sequence", opt_start_seq=TAKEN + 1)
         self.replace(node)
         self.assertEqual([self.take(name) for name in names], [TAKEN + 1] * len(names))
+
+    def test_a_consumer_in_memory_that_is_not_durable_forbids_the_restart_of_its_only_server(self):
+        self.begin_with_stream()
+        node = self.node_of(self.put_consumer("worker", inactive_threshold=HOUR, mem_storage=True)["cluster"]["leader"])
+        self.assertIn("APP/jobs/worker", self.muster("permit", node.name, "--name", "kernel", "--timeout", "1m", code=6))
+
+    def test_a_join_that_could_reset_a_consumer_waits_for_the_remedy(self):
+        self.begin_with_stream()
+        if self.moves_consumers:
+            self.skipTest("this release keeps the replicas of consumers at a join")
+        removal = ("remove", "n3", "--below-floor", "--reason", "test")
+        self.wait_until_allowed(*removal)
+        del self.nodes["n3"]
+        self.assertIn("copiesMissing", self.muster(*removal, "--timeout", "2m", code=6))
+        self.put_consumer("reader", durable_name="reader", num_replicas=1)
+        self.publish_and_take(["reader"])
+        self.assertIn("APP/jobs/reader", self.muster("add", "n4", "--timeout", "2m", code=6))
+        self.assertEqual(self.engine.size(self.founders[0]), 2)
+
+        self.request("$JS.API.CONSUMER.DELETE.jobs.reader")
+        self.put_consumer("reader", durable_name="reader", deliver_policy="by_start_sequence", opt_start_seq=TAKEN + 1)
+        self.muster("retry", "n4")
+        self.muster("wait", "--for", "node/n4=joined", "--timeout", "2m")
+        self.assertEqual(self.take("reader"), TAKEN + 1)
 
     def test_a_dead_server_leaves_when_a_person_gives_up_its_consumer_and_a_watcher_needs_nobody(self):
         self.begin_with_stream()

@@ -452,6 +452,12 @@ class RemovalTests(unittest.TestCase):
         self.assertEqual([self.needed(each, "abc") for each in ("a", "ab", "abc")], ["abc", "ab", ""])
         self.assertEqual([self.needed(each, "abcde") for each in ("ab", "abc", "abcd")], ["abcde", "abc", ""])
 
+    def test_a_join_resets_a_durable_consumer_whose_empty_replicas_would_be_a_majority(self):
+        cases = {("a", "ab"): True, ("ab", "ab"): False, ("ab", "abcd"): True, ("abc", "abcd"): False}
+        for (holders, stream_holders), is_reset in cases.items():
+            suspect = removal.Suspect("APP/orders/reader", True, frozenset(holders), frozenset(stream_holders))
+            self.assertEqual(suspect.is_reset_by_join(), is_reset, holders)
+
     def test_later_releases_harm_only_the_last_replica_of_a_consumer_that_is_not_durable(self):
         self.assertEqual(self.needed("a", "abc", versions=["2.15.1"]), "")
         self.assertEqual([self.needed(each, "abc", False, ["2.15.1"]) for each in ("a", "abc")], ["a", ""])

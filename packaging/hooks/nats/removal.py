@@ -4,7 +4,8 @@ The leader of the meta group places every consumer anew whose stream had a repli
 
 - It deletes a consumer without `durable_name` that has any replica there. With retention by interest, the unread messages go too.
 - It gives a durable consumer all servers of its stream, whatever number of replicas the consumer wants. The new replicas are empty. If
-  they are a majority, they can elect one of themselves, and the consumer begins again with the first message.
+  they are a majority, they can elect one of themselves, and the consumer begins again with the first message. A join has the same effect
+  on a stream that lacks a replica.
 
 Later releases keep the number of replicas, and delete a consumer only with its last replica.
 
@@ -48,10 +49,16 @@ class Suspect:
     is_durable: bool
     holders: frozenset[str]
     stream_holders: frozenset[str]
+    is_in_memory: bool = False
 
     @property
     def kind(self) -> str:
         return RESET if self.is_durable else DELETED
+
+    @property
+    def storage(self) -> str:
+        """It is "memory" if a restart loses the position. A durable consumer has a group of its own, which tells that."""
+        return "memory" if self.is_in_memory and not self.is_durable and len(self.holders) == 1 else "disk"
 
     def needed_servers(self, is_moved: bool) -> set[str]:
         """The servers whose removal would delete or reset it."""
@@ -59,6 +66,12 @@ class Suspect:
             return set() if is_moved and len(self.holders) > 1 else set(self.holders)
         if is_moved or self.holders >= self.stream_holders:
             return set()
+        return {peer for peer in self.stream_holders if self.could_be_outvoted(self.holders - {peer}, len(self.stream_holders))}
+
+    def is_reset_by_join(self) -> bool:
+        """Whether it could begin again if its stream got a further server."""
+        return self.is_durable and self.could_be_outvoted(self.holders, len(self.stream_holders) + 1)
+
+    def could_be_outvoted(self, staying: frozenset[str], size: int) -> bool:
         # A single replica has no Raft log, so it would also vote for an empty one.
-        return {peer for peer in self.stream_holders
-                if len(self.holders) == 1 or len(self.holders - {peer}) * 2 < len(self.stream_holders)}
+        return len(self.holders) == 1 or len(staying) * 2 < size

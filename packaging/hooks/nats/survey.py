@@ -87,11 +87,15 @@ def stream_copy(account: Json, detail: Json) -> Copy:
                 room=max(state["bytes"], config.get("max_bytes", 0)))
 
 
+def consumer_storage(stream: Copy, config: Json) -> str:
+    return "memory" if config.get("mem_storage") else stream.storage
+
+
 def consumer_copy(stream: Copy, detail: Json, server: Json) -> Copy:
     config, (leader, others) = detail["config"], placement(detail)
     # Before 2.10, a follower tells the position that it had when it was started or last led.
     tells = leader == peer_id(server["name"]) or not server["ver"].startswith("2.9.")
-    return Copy("consumer", f"{stream.name}/{detail['name']}", "memory" if config.get("mem_storage") else stream.storage,
+    return Copy("consumer", f"{stream.name}/{detail['name']}", consumer_storage(stream, config),
                 config.get("num_replicas") or stream.wanted, leader, others,
                 position=detail["delivered"]["consumer_seq"] if tells else None, acknowledged=detail["ack_floor"]["consumer_seq"])
 
@@ -99,7 +103,8 @@ def consumer_copy(stream: Copy, detail: Json, server: Json) -> Copy:
 def suspect(stream: Copy, detail: Json, server: Json) -> removal.Suspect:
     own = frozenset([peer_id(server["name"])])
     return removal.Suspect(f"{stream.name}/{detail['name']}", bool(detail["config"].get("durable_name")),
-                           holders=own.union(placement(detail)[1]), stream_holders=own.union(stream.others))
+                           holders=own.union(placement(detail)[1]), stream_holders=own.union(stream.others),
+                           is_in_memory=consumer_storage(stream, detail["config"]) == "memory")
 
 
 def suspects_in(look: Look) -> list[removal.Suspect]:
