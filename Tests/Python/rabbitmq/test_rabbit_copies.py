@@ -501,6 +501,21 @@ class CopyTests(unittest.TestCase):
         self.assertEqual(until("the join has ended", lambda: newcomer.evaluate("persistent_term:get(joined, false)")), "has_queues")
         self.assertEqual(newcomer.messages("late"), ["confirmed"])
 
+    def test_a_broker_that_cannot_close_its_listeners_does_not_join(self):
+        newcomer = self.cluster.new_broker()
+        self.muster.beside(newcomer)
+        newcomer.start()
+        newcomer.until_started()
+        until("the agent has seen the broker", lambda: "runs alone" in self.status())
+        # RabbitMQ cannot suspend a listener of which it has only the record.
+        newcomer.evaluate("rabbit_networking:tcp_listener_started(amqp, [], {127, 0, 0, 1}, 1)")
+        self.muster.request("add", newcomer.name, cluster="mq")
+        self.muster.run("configure", "--replicas", "4")
+        until("the join has failed", lambda: "could not close its listeners" in self.muster.run("log").stdout)
+        self.assertEqual(newcomer.evaluate("length(rabbit_nodes:all())"), 1)
+        newcomer.declare(["later"])
+        until("clients can use the broker", lambda: newcomer.publish("later", "confirmed"))
+
     def test_a_member_whose_folder_is_missing_gets_a_new_copy_by_the_advice(self):
         self.assertTrue(self.first.publish("orders", "old"))
         self.victim.evaluate("""begin

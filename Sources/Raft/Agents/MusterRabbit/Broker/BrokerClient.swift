@@ -267,6 +267,14 @@ final class BrokerClient: Sendable {
         switch answer {
         case .atom("ok"): return
         case .atom("has_queues"): throw .failed("it has queues")
+        case .atom("has_retained"):
+            throw .failed(
+                "it has retained MQTT messages, which the join would delete; "
+                    + "publish an empty retained message to each of their topics")
+        case .atom("open_to_clients"):
+            throw .failed(
+                "RabbitMQ could not close its listeners and connections, and the join would delete "
+                    + "a queue that a client declares meanwhile; restart the broker")
         case .atom("has_replicas"):
             throw .failed("RabbitMQ does not delete its replicas of streams")
         case .atom("has_members"): throw .failed("quorum queues still have a member on it")

@@ -153,25 +153,37 @@ join(Text) ->
     _ -> ok
   end.
 
-%% The join deletes all queues of this broker. So no client may declare one after the last look.
+%% The join deletes all data of this broker. So no client may add any after the last look.
 join_without_clients(Other) ->
-  catch rabbit_maintenance:suspend_all_client_listeners(),
-  catch rabbit_maintenance:close_all_client_connections(),
-  case catch queues() of
-    [] ->
+  case obstacle_after_closing() of
+    none ->
       rabbit:stop(),
       Result = (catch global:trans({muster_join, self()}, fun() -> join_admitted(Other) end, [Other], 10)),
       rabbit:start(),
       case Result of {kept, Why} -> Why; _ -> result(Result) end;
-    _ ->
+    Obstacle ->
       resume_listeners(100),
-      has_queues
+      Obstacle
   end.
+
+obstacle_after_closing() ->
+  IsClosed = (catch shut_clients_out()) =:= ok,
+  case {IsClosed, catch queues(), catch retaining_hosts()} of
+    {false, _, _} -> open_to_clients;
+    {true, [], []} -> none;
+    {true, [], _} -> has_retained;
+    {true, _, _} -> has_queues
+  end.
+
+shut_clients_out() ->
+  ok = rabbit_maintenance:suspend_all_client_listeners(),
+  {ok, _} = rabbit_maintenance:close_all_client_connections(),
+  ok.
 
 %% Erlang closes the port of a suspended listener a moment later. Until then, the port is in use.
 resume_listeners(Left) ->
   case catch rabbit_maintenance:resume_all_client_listeners() of
-    {error, _} when Left > 0 -> timer:sleep(50), resume_listeners(Left - 1);
+    Result when Result =/= ok, Left > 0 -> timer:sleep(50), resume_listeners(Left - 1);
     Result -> Result
   end.
 
