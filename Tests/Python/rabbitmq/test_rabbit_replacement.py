@@ -64,7 +64,7 @@ def joins_only_with_the_needed_plugins(muster, new):
 
 def retained_messages_forbid_only_the_removal(muster, old, port):
     name = f"retained-{old.name}"
-    assert "MQTT" not in muster.run("remove", old.name, "--dry-run", check=False).stdout
+    assert "MQTT retainer" not in muster.run("remove", old.name, "--dry-run", check=False).stdout
     mqtt_client.retain(port, "door", "open")
     until("Muster knows the message", lambda: any(name in each["sentence"] for each in muster.events("inventoryChanged")))
     assert f"the MQTT retainer {name} would lose its data" in refusal(muster, "remove", old.name)
@@ -90,6 +90,39 @@ def removal_is_done_when_the_stream_is_whole(muster, old, rest):
     assert read_stream(("127.0.0.1", new.amqp), "stream", "last")[:len(TEXTS)] == TEXTS
 
 
+def tracker_of_mqtt_clients_loses_the_member_and_keeps_its_majority(muster, rest):
+    first, second, third = rest
+    if not first.evaluate("is_pid(whereis(mqtt_node))"):
+        return
+    members = first.evaluate("[Node || {_, Node} <- element(2, ra:members({mqtt_node, node()}))]")
+    assert set(members) == {each.name for each in rest}
+    permit = ("permit", second.name, "--name", "kernel", "--dry-run")
+    until("a broker may stop", lambda: muster.run(*permit, check=False).returncode == 0)
+    third.evaluate("ra:stop_server(coordination, {mqtt_node, node()})")
+    until("the tracker needs the broker", lambda: "MQTT client tracker" in muster.run(*permit, check=False).stdout)
+    assert "MQTT client tracker" in refusal(muster, *permit[:-1])
+
+
+def test_a_broker_with_a_retained_message_joins_only_when_that_is_deleted():
+    with RabbitCluster(1) as cluster, RabbitMuster() as muster:
+        muster.environment["MUSTER_CLUSTER"] = "mq"
+        (first,), new = cluster.brokers, cluster.new_broker()
+        first.declare(["orders"], size=None)
+        port = enable(new, ["rabbitmq_mqtt"])
+        new.start()
+        new.until_started()
+        mqtt_client.retain(port, "door", "open")
+        for broker in (first, new):
+            muster.beside(broker)
+        muster.wait("mq", f"node/{first.name}=member", f"node/{new.name}=up")
+        muster.run("configure", *POLICY, "--replicas", "2", "--voters-min", "1", "--join", "observe")
+        muster.run("add", new.name)
+        until("the join has failed", lambda: "retained MQTT messages" in muster.run("log").stdout)
+        assert mqtt_client.retained(port, "door") == "open"
+        mqtt_client.retain(port, "door", "")
+        until("it has a replica", lambda: new.name in muster.voters()["orders"])
+
+
 def test_a_replacement_needs_the_plugins_names_retained_messages_and_waits_for_streams():
     cluster = RabbitCluster(3)
     first, second, old = cluster.brokers
@@ -105,3 +138,4 @@ def test_a_replacement_needs_the_plugins_names_retained_messages_and_waits_for_s
         joins_only_with_the_needed_plugins(muster, new)
         retained_messages_forbid_only_the_removal(muster, old, ports[old])
         removal_is_done_when_the_stream_is_whole(muster, old, [first, second, new])
+        tracker_of_mqtt_clients_loses_the_member_and_keeps_its_majority(muster, [first, second, new])

@@ -80,7 +80,7 @@ struct BrokerCheck: Sendable {
     func harmsToCluster(byEndOf broker: NodeID) -> [Harm] {
         guard brokers.contains(broker), brokers.count > 1 else { return [] }
         var kinds = ownGroups.filter { group in
-            group.kind == .streamCoordinator && group.members.contains(broker)
+            group.kind != .metadataStore && group.members.contains(broker)
                 && group.applied.keys.count { $0 != broker } < group.needed
         }.map(\.kind)
         if running.count(where: { $0 != broker }) <= brokers.count / 2 {

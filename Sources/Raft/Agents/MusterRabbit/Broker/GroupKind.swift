@@ -6,6 +6,7 @@ struct GroupKind: Hashable, Sendable {
 
     static let metadataStore = GroupKind(words: "metadata store")
     static let streamCoordinator = GroupKind(words: "stream coordinator")
+    static let mqttTracker = GroupKind(words: "MQTT client tracker")
     static let quorumQueue = GroupKind(words: "quorum queue")
     static let stream = GroupKind(words: "stream")
     static let classicQueue = GroupKind(words: "classic queue")
@@ -43,6 +44,7 @@ extension GroupKind {
         switch try term.string() {
         case "metadata": self = .metadataStore
         case "coordinator": self = .streamCoordinator
+        case "mqtt": self = .mqttTracker
         case "quorum": self = .quorumQueue
         case "stream": self = .stream
         case "durable": self = .classicQueue

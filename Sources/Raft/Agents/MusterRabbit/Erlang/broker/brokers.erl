@@ -80,6 +80,7 @@ forget({Text, IsLost}) ->
     {false, _, _} -> needed;
     {true, [], []} ->
       has_broker_tables() andalso note_absent(Node),
+      leave_mqtt_tracker(Text),
       Result = keeping_streams(Node, fun() -> forget_known(Node) end),
       Result =:= ok andalso not IsLost andalso leave_coordinator(Node),
       Result;

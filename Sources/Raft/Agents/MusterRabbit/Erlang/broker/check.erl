@@ -80,7 +80,7 @@ critical_queues() ->
 critical_servers(Brokers) ->
   Servers = #{metadata => rabbitmq_metadata, coordinator => rabbit_stream_coordinator},
   [{server, maps:get(Kind, Servers)} || {Kind, _, Needed, Answers, _} <- own_groups(Brokers),
-    length([Node || {Node, {_, _}} <- Answers]) =< Needed].
+    is_map_key(Kind, Servers), length([Node || {Node, {_, _}} <- Answers]) =< Needed].
 
 %% {Kind, Name, Members}, or nothing if the stop changes nothing for the group. RabbitMQ also names
 %% groups whose member on this broker does not run, as after `rabbitmq-upgrade drain`.

@@ -1,11 +1,11 @@
-%%% The groups that RabbitMQ needs for itself: its metadata store and its stream coordinator.
-%%% `OwnGroupSight` reads them.
+%%% The groups that RabbitMQ needs for itself: its metadata store, its stream coordinator, and in
+%%% early releases the tracker of MQTT client ids. `OwnGroupSight` reads them.
 
 %% A broker that is alone has nothing to agree on, unless its coordinator still counts others.
 own_groups([Own]) ->
   [Group || has_coordinator_data(), {_, [_, _ | _], _, _, _} = Group <- [coordinator([Own])]];
 own_groups(Brokers) ->
-  Found = each(fun(Look) -> Look(Brokers) end, [fun metadata/1, fun coordinator/1]),
+  Found = each(fun(Look) -> Look(Brokers) end, [fun metadata/1, fun coordinator/1, fun mqtt_tracker/1]),
   [Group || {_, _, _, _, _} = Group <- Found].
 
 has_khepri() -> (catch rabbit_feature_flags:is_enabled(khepri_db)) =:= true.
@@ -29,18 +29,35 @@ mnesia_needs(Needed, Members) ->
   Running = mnesia:system_info(running_db_nodes),
   {metadata, Members, Needed, [{Node, {0, Members}} || Node <- Running], false}.
 
-%% The coordinator exists since the first stream was declared. The member that has applied the
-%% most entries has the newest list of members.
+%% The coordinator exists since the first stream was declared.
 coordinator(Brokers) ->
   Answers = answers(rabbit_stream_coordinator, Brokers),
   HasData = has_coordinator_data(),
-  case lists:max([{-1, []} | [Answer || {_, {_, _} = Answer} <- Answers]]) of
-    {_, []} when not HasData -> none;
-    {_, []} -> {coordinator, Brokers, majority(Brokers), Answers, false};
-    {_, Members} ->
+  case newest_members(Answers) of
+    [] when not HasData -> none;
+    [] -> {coordinator, Brokers, majority(Brokers), Answers, false};
+    Members ->
       IsReset = not HasData andalso not has_raft_ended() andalso lists:member(node(), Members),
       {coordinator, Members, majority(Members), Answers, IsReset}
   end.
+
+%% It has a member on each broker with the plugin. Without its majority, no MQTT client can connect.
+mqtt_tracker(Brokers) ->
+  Answers = case has_mqtt_tracker() of true -> answers(mqtt_node, Brokers); false -> [] end,
+  case newest_members(Answers) of
+    [] -> none;
+    Members -> {mqtt, Members, majority(Members), Answers, false}
+  end.
+
+has_mqtt_tracker() -> is_pid(whereis(mqtt_node)).
+
+%% RabbitMQ keeps a forgotten broker in this group. If this fails, the observations show that member.
+leave_mqtt_tracker(Text) ->
+  has_mqtt_tracker() andalso within(5000, timeout, fun() -> rabbit_mqtt_collector:leave(Text) end).
+
+%% The member that has applied the most entries has the newest list.
+newest_members(Answers) ->
+  element(2, lists:max([{-1, []} | [Answer || {_, {_, _} = Answer} <- Answers]])).
 
 has_coordinator_data() ->
   is_binary((catch ra_directory:uid_of(coordination, rabbit_stream_coordinator))).
