@@ -177,6 +177,16 @@ class ProofTests(Observations):
         state = {server: stream(server, 90, consumers=[consumer(server, 50 * (server == "n1"), lagging=["n3"])]) for server in SERVERS}
         self.assertEqual(self.counting(Servers(state, version="2.9.10"), "APP/orders/reader"), ["n1", "n2"])
 
+    def test_a_returned_volume_does_not_report_the_groups_that_have_moved_to_other_servers(self):
+        def groups_on_volume(present, leader="n1"):
+            state = {server: stream(server, 90, members=present, consumers=[consumer(server, 1, members=present)]) for server in present}
+            state["n3"] = stream("n3", 90, leader=leader, consumers=[consumer("n3", 1)])
+            memory.forget()
+            return sorted(self.observe(Servers(state, version="2.9.10", members=(*SERVERS, "n4")), "n3"))
+        self.assertEqual(groups_on_volume(("n1", "n2", "n4")), [])
+        self.assertEqual(groups_on_volume(("n1", "n2", "n4"), leader="n3"), ["APP/orders"])
+        self.assertEqual(groups_on_volume(("n1", "n2")), ["APP/orders", "APP/orders/reader"])
+
     def test_the_wanted_number_is_that_of_the_settings(self):
         state = {"n1": stream("n1", 7, members=("n1", "n2")), "n2": stream("n2", 7, members=("n1", "n2")), "n3": None}
         (entry,) = listing.protected(self.observe(Servers(state)).values())

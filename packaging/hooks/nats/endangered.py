@@ -38,7 +38,7 @@ def refuse_join(survey: Survey) -> None:
 
 
 def streams_lacking_replicas(look: Look) -> list[Copy]:
-    return [copy for copies in look.values() for copy in copies.values() if copy.kind == "stream" and len(copy.others) + 1 < copy.wanted]
+    return [copy for copies in look.values() for copy in copies.values() if copy.kind == "stream" and copy.lacks_replicas]
 
 
 def note(endangered: list[Group]) -> None:

@@ -105,11 +105,23 @@ def leader_of(holders: dict[str, Copy], subject: str) -> str | None:
     return max(leaders, key=lambda peer: sum(map(is_in_contact, holders[peer].others.values())), default=None)
 
 
+def is_outsider(subject: str, key: str, look: Look) -> bool:
+    """Whether the copy on a server follows a leader whose group is complete without that server.
+
+    A volume that returns after its server was replaced still has such copies, and takes them for members.
+    """
+    own = look.get(subject, {}).get(key)
+    if own is None or own.leader == subject:
+        return False
+    leading = look.get(own.leader, {}).get(key)
+    return leading is not None and leading.leader == own.leader and subject not in leading.others and not leading.lacks_replicas
+
+
 def groups_of(subject: str, survey: Survey, look: Look, known: Positions) -> dict[str, Group]:
     """The groups with a member on a server, by their keys. The others may know of one that the server has not created yet."""
     keys = {key for peer, copies in look.items() for key, copy in copies.items()
             if peer == subject or copy.leader == peer and subject in copy.others}
-    proofs = {key: Proof(key, subject, survey, look, known) for key in keys}
+    proofs = {key: Proof(key, subject, survey, look, known) for key in keys if not is_outsider(subject, key, look)}
     began = time.monotonic()
     for pause in PAUSES:
         awaited = [proof for proof in proofs.values() if proof.awaits(look)]

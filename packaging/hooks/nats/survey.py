@@ -66,6 +66,10 @@ class Copy:
     # For a stream: its consumers on this server, durable or not, that a removal may delete or reset.
     suspects: list[removal.Suspect] = dataclasses.field(default_factory=list)
 
+    @property
+    def lacks_replicas(self) -> bool:
+        return len(self.others) + 1 < self.wanted
+
 
 # The copies of each server. The key of a copy is ACCOUNT/STREAM or ACCOUNT/STREAM/CONSUMER, with the id of the account.
 Look = dict[str, dict[str, Copy]]
