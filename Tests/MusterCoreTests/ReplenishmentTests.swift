@@ -81,6 +81,13 @@ struct ReplenishmentTests {
         #expect(scene.state.changes.isEmpty && scene.failures == [.copiesMissing])
     }
 
+    @Test mutating func `a removal is not done if all agents with a copy fall silent`() {
+        removeUntilCopyBegins(on: nodes[3])
+        for node in staying + [nodes[3]] { scene.goDown(node) }
+        scene.work()
+        #expect(scene.state.changes.isEmpty && scene.failures == [.copiesMissing])
+    }
+
     @Test mutating func `a report from before the removal does not make it done`() throws {
         removeFromGroup()
         try pass { $0.lease * 2 }

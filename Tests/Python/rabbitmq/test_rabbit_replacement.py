@@ -106,7 +106,7 @@ def tracker_of_mqtt_clients_loses_the_member_and_keeps_its_majority(muster, rest
 def test_a_broker_with_a_retained_message_joins_only_when_that_is_deleted():
     with RabbitCluster(1) as cluster, RabbitMuster() as muster:
         muster.environment["MUSTER_CLUSTER"] = "mq"
-        (first,), new = cluster.brokers, cluster.new_broker()
+        first, new = cluster.brokers[0], cluster.new_broker()
         first.declare(["orders"], size=None)
         port = enable(new, ["rabbitmq_mqtt"])
         new.start()

@@ -154,7 +154,19 @@ package struct CopyRebuilding: RuleComponent {
 
     /// Only those that tell how many copies they want.
     private var reportsOfUserGroups: [ProtectedGroups] {
-        reportsOfRunningNodes.filter { $0.wanted != nil && !$0.belongsToEngine }
+        (reportsOfRunningNodes + lastReportsOfUnobservedGroups)
+            .filter { $0.wanted != nil && !$0.belongsToEngine }
+    }
+
+    /// What members have last said about groups of which no server reports now. Silence completes no copy.
+    private var lastReportsOfUnobservedGroups: [ProtectedGroups] {
+        func reports(_ node: NodeID) -> Bool { nodes[node].map(isRunningAndNotLeaving) ?? false }
+        return nodes.values
+            .filter {
+                stays($0) && !reports($0.identity.node) && cluster.isMember($0.identity.node)
+            }
+            .flatMap { $0.inventory?.protected ?? [] }
+            .filter { !$0.outlivesRemoval && !($0.copies + $0.behind).contains(where: reports) }
     }
 
     private func isRebuildingCopy(_ groups: ProtectedGroups) -> Bool {
