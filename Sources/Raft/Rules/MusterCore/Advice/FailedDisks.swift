@@ -29,8 +29,15 @@ struct FailedDisks: ComponentWithAllocator {
     }
 
     /// The same request, which accepts the harm to the groups with a copy on that disk. A node that cannot be
-    /// replaced is removed instead.
+    /// replaced is removed instead, and so is a removed node that has only added itself again.
     func adviceToClearDiskDespiteCopies(of node: NodeID) -> Advice {
+        if let nodeState = nodes[node], cluster.hasRejoinedWithRemovedDisk(nodeState),
+            !cluster.isStillNeededAfterReturnOnReplacedDisk(nodeState)
+        {
+            let plain = Advice(.remove(node: node), to: "remove \(node.text) again")
+            let removal = adviser.addingOverride(.protected, in: plain)
+            if adviser.wouldBeAccepted(removal) { return removal }
+        }
         let isReplaceable =
             strategy.replaces(node) || cluster.refusalIfLastCopiesAreMissing(on: node) != nil
         let request =
