@@ -23,6 +23,7 @@ enum Silence {
         let downAt = max(
             since + lease * DefaultTimes.downLeases,
             earliestEnd(ofSuspicionSince: node.livenessSince, due: since + lease, lease: lease))
+        let interval = node.heartbeatInterval(under: draft.policy)
         let eventCount = draft.whole.outcome.events.count
         switch node.liveness {
         case .up where draft.whole.hasProvedSilence(until: since + lease, lease: lease):
@@ -31,7 +32,11 @@ enum Silence {
             draft.record(.fellSilent(lastHeard: heard))
             scheduleRemoval(&draft)
         case .suspect where isHeardAgain(at: heard, draft), .down where heard > node.livenessSince:
-            if isTrailingHeartbeat(at: heard, draft) { return restartDelay(ifRanAt: heard, &draft) }
+            if let report = lastReport(of: node), heard - report < interval {
+                // The last heartbeat of a process can reach the log after its `nodeDown`, which is in another topic.
+                if heard - node.livenessSince >= interval { restartDelay(after: report, &draft) }
+                return
+            }
             draft.record(.returned)
             if node.removal != nil { draft.record(.removalCancelled(why: .heard)) }
             // A heartbeat that a manager reads late still shows that the node was not down.
@@ -105,22 +110,19 @@ enum Silence {
             && heard > draft.node.livenessSince
     }
 
-    /// The last heartbeat of a process can reach the log after its `nodeDown`, which is in another topic.
-    private static func isTrailingHeartbeat(at heard: Timestamp, _ draft: NodeDraft) -> Bool {
-        let node = draft.node
+    /// When a `nodeDown` has last said that the node is down; nil if it is not down, or only silent.
+    private static func lastReport(of node: ListedNode) -> Timestamp? {
+        guard node.liveness == .down else { return nil }
         // A `nodeDown` about a node that is down already changes nothing else.
         let reports = node.statements.all.filter {
             $0.statement.kind == .nodeDown && $0.statement.mark.counts(for: node.profile.mark)
         }
-        let times = reports.map(\.place.time) + (node.isSaidToBeDown ? [node.livenessSince] : [])
-        guard node.liveness == .down, let since = times.max() else { return false }
-        return heard - since < node.heartbeatInterval(under: draft.policy)
+        return (reports.map(\.place.time) + (node.isSaidToBeDown ? [node.livenessSince] : [])).max()
     }
 
-    /// A manager that is behind may read a second `nodeDown` before the heartbeats that refute the first.
-    private static func restartDelay(ifRanAt heard: Timestamp, _ draft: inout NodeDraft) {
-        guard let removal = draft.node.removal,
-            heard - removal.since >= draft.node.heartbeatInterval(under: draft.policy),
+    /// A manager may read a second `nodeDown` before the heartbeats that refute the first. The delay counts from the second.
+    private static func restartDelay(after report: Timestamp, _ draft: inout NodeDraft) {
+        guard let removal = draft.node.removal, removal.since < report,
             let event = draft.whole.restartOfDelay(of: draft.node, because: .evidence)
         else { return }
         draft.withdrawProposals()

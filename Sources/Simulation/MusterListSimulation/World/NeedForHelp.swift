@@ -60,9 +60,12 @@ struct NeedForHelp {
         }
         let newlyAlone = nowAbsent.subtracting(absent).union(replaced).filter { number in
             let silent = history.processes[number]
-            guard let heard = silent.heartbeats.last, history.plan.isWatched(silent.name),
-                silent.last(of: .down, before: history.end) == nil
-            else { return false }
+            guard let heard = silent.heartbeats.last, history.plan.isWatched(silent.name) else {
+                return false
+            }
+            // A `nodeDown` that its heartbeats have refuted does not say when it has ended.
+            let report = silent.last(of: .down, before: history.end)?.at ?? .zero
+            guard heard >= report + history.plan.heartbeatInterval else { return false }
             return !nowSources.contains { sourceSince[$0] ?? history.end <= heard }
         }
         silentAlone = silentAlone.intersection(nowAbsent).union(newlyAlone)
