@@ -1,4 +1,5 @@
 import MusterAllocator
+import MusterCore
 import MusterModel
 import MusterState
 import MusterVerdicts
@@ -35,6 +36,17 @@ import Testing
         #expect(alone.refusalIfTooFewNodes(without: member, overrides: [])?.code == .floor)
         let withSpare = allocator(replicas: 3) { $0.nodes.update(spare) { $0.isAdmitted = true } }
         #expect(withSpare.strategy.refusalIfTooFewNodes(without: member, overrides: []) == nil)
+    }
+
+    @Test(arguments: [true, false])
+    func `a manager looks at a placed node that has replicas, until it is admitted`(
+        isAdmitted: Bool
+    ) {
+        let situation = allocator(replicas: 3) { state in
+            state.nodes.update(member) { $0.isAdmitted = isAdmitted }
+        }.situation
+        let subjects = situation.cluster.subjectsToEvaluate(afterReportOf: nil)
+        #expect(subjects.contains(.change(member)) == !isAdmitted)
     }
 
     @Test func `the replica of a drained node moves to the spare one`() {

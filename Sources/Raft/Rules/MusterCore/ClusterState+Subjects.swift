@@ -76,7 +76,9 @@ extension ClusterState {
         if disk(of: nodeState).missingEntries != nil && isMember(identity.node) { return true }
         if hasRejoinedWithRemovedDisk(nodeState) { return true }
         if !SecondMembers(self).all(of: identity.node).isEmpty { return true }
-        return !groups.isEmpty && !isMember(identity.node)
+        // With replica placement, a node that has replicas may still lack its admission.
+        let hasJoined = isPlaced ? nodeState.isAdmitted : isMember(identity.node)
+        return !groups.isEmpty && !hasJoined
             || needsPromotionOrRejoin(nodeState, reportedGroups)
     }
 

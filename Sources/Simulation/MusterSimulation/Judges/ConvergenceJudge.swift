@@ -65,12 +65,14 @@ struct ConvergenceJudge {
     ///
     /// It is only asked when the world has converged. Then a person may still be needed for a node that
     /// cannot leave or give up its replicas, and for one that only a damaged message has announced.
+    /// A node that somebody has removed by hand has to leave its other groups too.
     var problemWithoutCause: String? {
         let isPersonNeeded =
             !state.allChangeViews.isEmpty
             || state.allNodes.contains { node in
                 let isLeaving =
                     state.nodes[node]?.leaving == true || state.nodes[node]?.drained != nil
+                    || state.isOnRemovedDisk(node)
                 return world.machineIndex(of: node) == nil || isLeaving && state.isMember(node)
                     || hasNoSuccessor(node)
             }

@@ -23,10 +23,7 @@ struct DiagnosisJudge {
         mutating func note(_ world: World) {
             for (id, model) in world.groups {
                 let running = world.running(id)
-                let voters = model.members.count { node, seat in
-                    seat.role == .voter && running[node]?.store == seat.store
-                }
-                if model.leader == nil || voters < model.quorum {
+                if model.leader == nil || model.liveVoters(running) < model.quorum {
                     lastWithoutMajority[id] = world.now
                 }
                 for (node, seat) in model.members where running[node]?.store != seat.store {

@@ -66,7 +66,8 @@ extension ClusterState {
         if !tracksAdmission { nodes.updateAll { $0.drained = nil } }
     }
 
-    private func isOnRemovedDisk(_ node: NodeID) -> Bool {
+    /// Whether the node's present disk was removed from the cluster.
+    package func isOnRemovedDisk(_ node: NodeID) -> Bool {
         nodes.look(node) { $0.identity.store }.map { tombstones[$0] != nil } ?? false
     }
 }
