@@ -17,7 +17,7 @@ let services = ["MusterLogChoice", "MusterManager", "MusterAgent"]
 
 let core = [
     module("Core/MusterValues"),
-    module("Core/MusterFormat", ["MusterRuntime", "MusterValues", "CSimdJSON"]),
+    module("Core/MusterFormat", ["MusterRuntime", "MusterValues", "CSimdJSON", "CLibcrypto"]),
     module("Core/MusterList", ["MusterValues"]),
     module("Core/MusterListMessages", ["MusterValues", "MusterFormat", "MusterList"]),
     module("Core/MusterChain", base, ["CZstd"]),
@@ -115,7 +115,7 @@ let interfaces = [
     module(
         "Interfaces/MusterClient", results,
         ["MusterMember", "MusterLogChoice", "MusterAgent", "MusterReading", "MusterRequests"]),
-    module("Interfaces/MusterCommandLine", ["MusterRuntime", "CYAML"]),
+    module("Interfaces/MusterCommandLine", ["MusterRuntime", "CYAML", "CWidth"]),
     module("Interfaces/MusterViews", rules, ["MusterFindings", "MusterCommandLine"]),
     module("Interfaces/MusterReading", results, services),
     module(
@@ -167,6 +167,7 @@ let support = [
     .target(
         name: "CSimdJSON", path: "Sources/Support/CSimdJSON",
         linkerSettings: [.linkedLibrary("simdjson")]),
+    .systemLibrary(name: "CWidth", path: "Sources/Support/SystemLibraries/CWidth"),
     systemLibrary("CSQLite", pkgConfig: "sqlite3", apt: "libsqlite3-dev"),
     systemLibrary("CLibrdkafka", pkgConfig: "rdkafka", apt: "librdkafka-dev"),
     systemLibrary("CLibcrypto", pkgConfig: "libcrypto", apt: "libssl-dev"),

@@ -72,8 +72,8 @@ struct PastTests {
                 try await scene.muster("configure", "--cluster", "orders")
                 try await scene.muster("extend", "n1", "--reason", "it's \"late\"")
             }
-            for form in ["list", "json", "csv", "quote"] { try export(scene, form) }
-            for form in ["list", "json", "csv"] { try export(scene, form, "*", to: "all-\(form)") }
+            for form in ["list", "json", "csv"] { try export(scene, form) }
+            for form in ["json", "csv"] { try export(scene, form, "*", to: "all-\(form)") }
             let list = try String(
                 contentsOf: scene.folder.appending(path: "list.txt"), encoding: .utf8)
             try scene.write(list.replacing("\n", with: "\r\n"), to: "windows.txt")
@@ -90,8 +90,8 @@ struct PastTests {
             try await compare(
                 scene,
                 [
-                    "list", "json", "csv", "quote", "windows", "utf16", "kcat", "seconds",
-                    "all-list", "all-json", "all-csv",
+                    "list", "json", "csv", "windows", "utf16", "kcat", "seconds",
+                    "all-json", "all-csv",
                 ])
             try scene.write("value\n\n" + list + "{\"payload\":}\n", to: "cut.txt")
             let cut = try await scene.muster("log", "--file", "cut.txt")

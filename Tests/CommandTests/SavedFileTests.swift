@@ -4,7 +4,7 @@ import Testing
 /// Input files in the encodings and layouts of different editors.
 @Suite(.timeLimit(.minutes(30)))
 struct SavedFileTests {
-    @Test func `publish lines reads UTF-8 and UTF-16 files, with and without a byte order mark`()
+    @Test func `publish lines reads UTF-8, and UTF-16 with a byte order mark`()
         async throws
     {
         try await Scene.withFacts { scene in
@@ -12,7 +12,7 @@ struct SavedFileTests {
             let utf16 = try #require(text.data(using: .utf16LittleEndian))
             let files: [(name: String, data: Data)] = [
                 ("plain", Data(text.utf8)), ("mark", Data([0xEF, 0xBB, 0xBF]) + Data(text.utf8)),
-                ("little", Data([0xFF, 0xFE]) + utf16), ("bare", utf16),
+                ("little", Data([0xFF, 0xFE]) + utf16),
                 ("big", Data([0xFE, 0xFF]) + (try #require(text.data(using: .utf16BigEndian)))),
             ]
             for file in files {
@@ -36,6 +36,7 @@ struct SavedFileTests {
                 (Data(page.utf8), 64, "write each event on one line: jq -c . FILE"),
                 (Data("[\(event)]".utf8), 64, "jq -c '.[]' FILE"),
                 (latin.data(using: .isoLatin1), 1, "save the file as UTF-8"),
+                (event.data(using: .utf16LittleEndian), 1, "UTF-16 without a byte order mark"),
                 (Data(), 0, "events.json contains no events"),
             ]
             for each in cases {

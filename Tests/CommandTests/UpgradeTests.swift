@@ -104,7 +104,7 @@ struct UpgradeTests {
                 }
                 let first = try await scene.muster.run(words)
                 #expect(first.status == 6, "\(first.out) \(first.err)")
-                #expect(first.out.contains(/n3 +failed +restart ended with exit code 1/))
+                #expect(first.out.contains(/n3 +failed +restart has ended with exit code 1/))
                 #expect(first.out.contains(/n2 +waiting +is not started yet/), "\(first.out)")
                 let held = try await scene.muster("node", "n3", "-o", "json").json()
                 #expect(held["heldUntil"] is String, "the failed node stays held: \(held)")

@@ -15,15 +15,14 @@ struct HookLeftoversTests {
         command: Int = 7,
         in company: ChildProcess.Company = .group
     ) throws -> pid_t {
-        let nothing = open("/dev/null", O_RDWR | O_CLOEXEC)
-        defer { close(nothing) }
         let text = isStubborn ? "trap '' TERM; while :; do sleep 0.1; done" : "sleep 6000; :"
-        return try ChildProcess.start(
+        return try ChildProcess(
             ["/bin/sh", "-c", text],
             environment: [
                 "PATH=/usr/bin:/bin", "MUSTER_COMMAND=\(command):0:0000000000000007",
                 "MUSTER_ACTION=" + action, "MUSTER_DATA=" + data,
-            ], streams: (nothing, nothing, nothing), in: company)
+            ], streams: (.nothing, .nothing, .nothing), in: company
+        ).id
     }
 
     /// Whether the process has ended. This process is its parent and must wait for it.

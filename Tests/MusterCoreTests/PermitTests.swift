@@ -110,22 +110,6 @@ struct PermitTests {
         #expect(world.state.nodes[one]?.hold == nil)
     }
 
-    @Test mutating func `the fold still counts the stops of stored permits`() {
-        let claim = Claim(
-            since: world.state.at, until: world.state.at + .seconds(600),
-            principal: Principal(unchecked: "ann"), reason: "")
-        for id in ["first", "second", "third"] {
-            var permit = Permit(id: RequestID(unchecked: id), claim: claim)
-            permit.ending = .back
-            world.apply([.node(.stopAllowed(one, grant: PermitGrant(permit, run: nil)))])
-        }
-        #expect(world.permits(of: 1).map(\.stopsAwaited) == [3, 3, 3])
-        world.apply([.node(.released(one, why: .request, permit: RequestID(unchecked: "third")))])
-        #expect(world.permits(of: 1).map(\.stopsAwaited) == [2, 2])
-        world.apply([.node(.wentAway(one))])
-        #expect(world.permits(of: 1).map(\.stopsAwaited) == [1, 1])
-    }
-
     // MARK: Its end
 
     @Test(arguments: [true, false])

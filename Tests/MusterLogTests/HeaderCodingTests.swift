@@ -45,9 +45,8 @@ struct HeaderCodingTests {
         var encoded = try #require(HeaderCoding.encode(headers))
         #expect(decode(encoded) == headers)
         if encoded.first == UInt8(ascii: "{") {
-            #expect(
-                decode(encoded + Array(" x".utf8)).last == Header(name: [], value: Array(" x".utf8))
-            )
+            let longer = encoded + Array(" x".utf8)
+            #expect(decode(longer) == [Header(name: [], value: longer)])
         }
         encoded[Int(generator.next() % UInt64(encoded.count))] = UInt8(
             truncatingIfNeeded: generator.next())
@@ -56,8 +55,8 @@ struct HeaderCodingTests {
     }
 
     @Test(arguments: [
-        (#"{"a":"1","b":2}"#, ["a=1", #"=,"b":2}"#]), (#"{"a":"1"}}"#, ["a=1", "=}"]),
-        (#"{"a":"1\x"}"#, [#"={"a":"1\x"}"#]), (#"["a"]"#, [#"=["a"]"#]), ("{}", ["={}"]),
+        (#"{"a":"1","b":2}"#, [#"={"a":"1","b":2}"#]), (#"{"a":"1"}}"#, [#"={"a":"1"}}"#]),
+        (#"{"a":"1\x"}"#, [#"={"a":"1\x"}"#]), (#"["a"]"#, [#"=["a"]"#]),
         (#"{"a":nul}"#, [#"={"a":nul}"#]), ("", []),
     ])
     func `bytes that nobody wrote are a header without a name`(text: String, headers: [String]) {

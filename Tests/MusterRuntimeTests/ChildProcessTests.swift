@@ -9,20 +9,12 @@ struct ChildProcessTests {
     private func run(
         _ words: [String], environment: [String] = [], in company: ChildProcess.Company = .group
     ) throws -> (process: pid_t, text: String) {
-        let place = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString)
-        let output = open(place.path(), O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
-        let nothing = open("/dev/null", O_RDONLY | O_CLOEXEC)
-        defer {
-            close(output)
-            close(nothing)
-            unlink(place.path())
-        }
-        let process = try ChildProcess.start(
-            words, environment: environment, streams: (nothing, output, output), in: company)
-        var status: Int32 = 0
-        while waitpid(process, &status, 0) < 0, errno == EINTR {}
-        #expect(status == 0)
-        return (process, try String(contentsOf: place, encoding: .utf8))
+        let process = try ChildProcess(
+            words, environment: environment, streams: (.nothing, .pipe, .nothing), in: company)
+        defer { close(process.pipes.output) }
+        let output = try FileContent.read(from: process.pipes.output, upTo: .max)
+        #expect(process.waitForEnd() == .exited(0))
+        return (process.id, String(decoding: output, as: UTF8.self))
     }
 
     @Test(arguments: [(ChildProcess.Company.group, false), (.session, true)])
@@ -59,7 +51,7 @@ struct ChildProcessTests {
         try FileManager.default.copyItem(atPath: "/bin/true", toPath: place.path())
         defer { unlink(place.path()) }
         let writer = open(place.path(), O_WRONLY | O_CLOEXEC)
-        let problem = #expect(throws: ChildProcess.Problem.self) { try run([place.path()]) }
+        let problem = #expect(throws: SystemError.self) { try run([place.path()]) }
         #expect(problem?.code == ETXTBSY)
         close(writer)
         // On a busy machine, the file may be closed too late for the first starts.
@@ -80,7 +72,7 @@ struct ChildProcessTests {
     }
 
     @Test func `the error for a missing program has the reason`() {
-        let problem = #expect(throws: ChildProcess.Problem.self) {
+        let problem = #expect(throws: SystemError.self) {
             _ = try run(["/nowhere/program"])
         }
         #expect(problem?.code == ENOENT && problem?.description == "No such file or directory")
@@ -88,11 +80,9 @@ struct ChildProcessTests {
 
     @Test func `running processes are found by a variable, except this process`() throws {
         let mark = "MUSTER_TEST_MARK=\(UUID().uuidString)"
-        let nothing = open("/dev/null", O_RDWR | O_CLOEXEC)
-        defer { close(nothing) }
-        let process = try ChildProcess.start(
+        let process = try ChildProcess(
             ["/bin/sleep", "6000"], environment: ["A=1", mark],
-            streams: (nothing, nothing, nothing),
+            streams: (.nothing, .nothing, .nothing),
             in: .session)
         // Directly after the start, a process does not show its variables yet.
         var found: [pid_t] = []
@@ -101,10 +91,9 @@ struct ChildProcessTests {
             found = ProcessTable.processes { $0.contains(mark) }
         }
         let others = ProcessTable.processes { $0.contains(mark + "x") }
-        kill(process, SIGKILL)
-        var status: Int32 = 0
-        while waitpid(process, &status, 0) < 0, errno == EINTR {}
-        #expect(found == [process])
+        process.signalGroup(SIGKILL)
+        #expect(process.waitForEnd() == .signalled(SIGKILL))
+        #expect(found == [process.id])
         #expect(others == [])
         #expect(ProcessTable.processes { $0.contains(mark) } == [])
         // This process has variables, too, but it is not in the result.

@@ -86,8 +86,14 @@ struct Answer {
         var found: [String] = []
         if code != earlier.code { found.append("exit code \(code), was \(earlier.code)") }
         Self.compare(result, earlier.result, at: "", &found)
-        return found
+        if hashVersion == earlier.hashVersion { return found }
+        // `StateHashTests` has the hashes of the present version.
+        return found.filter {
+            $0.prefixMatch(of: #//(hash|hashVersion|clusters/\d+/stateHash) is /#) == nil
+        }
     }
+
+    private var hashVersion: Int? { (result as? [String: Any])?["hashVersion"] as? Int }
 
     /// The differences between two audits.
     ///

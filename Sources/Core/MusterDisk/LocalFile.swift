@@ -1,4 +1,5 @@
 internal import Glibc
+internal import MusterRuntime
 
 // With its extensions, the only type that accesses a node's disk through the C library.
 
@@ -92,18 +93,15 @@ package final class LocalFile: Sendable {
 
     /// The whole content, unless it has more than `max` bytes.
     package func readAll(max: Int) throws(LocalProblem) -> [UInt8] {
-        var bytes: [UInt8] = []
-        var chunk = [UInt8](repeating: 0, count: 64 * 1024)
-        while true {
-            let count = pread(descriptor, &chunk, chunk.count, off_t(bytes.count))
-            if count < 0 {
-                if errno == EINTR { continue }
-                throw .last(path)
-            }
-            if count == 0 { return bytes }
-            bytes += chunk[..<count]
-            if bytes.count > max { throw LocalProblem("\(path) is larger than \(max) bytes") }
+        lseek(descriptor, 0, SEEK_SET)
+        let bytes: [UInt8]
+        do {
+            bytes = try FileContent.read(from: descriptor, upTo: max == .max ? max : max + 1)
+        } catch {
+            throw LocalProblem("\(path): \(error)")
         }
+        if bytes.count > max { throw LocalProblem("\(path) is larger than \(max) bytes") }
+        return bytes
     }
 
     /// Writes all bytes at that position and makes them durable.

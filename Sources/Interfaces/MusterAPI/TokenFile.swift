@@ -41,7 +41,9 @@ package struct TokenFile: Sendable {
     private static func parse(
         _ bytes: [UInt8], _ path: String
     ) throws(CommandError) -> [Hash: Principal] {
-        guard let text = String(validating: SavedText.utf8(bytes), as: UTF8.self) else {
+        guard let text = String(validating: SavedText.utf8(bytes), as: UTF8.self),
+            !text.utf8.contains(0)
+        else {
             throw .usage("the file \(path) is not UTF-8 text")
         }
         var found: [Hash: Principal] = [:]

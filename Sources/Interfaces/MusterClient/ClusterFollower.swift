@@ -1,6 +1,7 @@
 internal import MusterJournal
 internal import MusterLog
 internal import MusterModel
+internal import MusterReading
 internal import MusterWire
 
 /// Follows the journal of one cluster. Used by one task at a time.
@@ -8,8 +9,7 @@ final class ClusterFollower: MembershipFollower {
     private let id: ClusterID
     private let pool: ReaderPool
     private let reader: any LogReader
-    private let partition: TopicPartition
-    private var projection: Projection
+    private let journal: JournalFollower
     /// The nodes of the last membership.
     private var nodes = SortedMap<NodeID, Membership.Node>()
     /// The nodes that have changed since; nil: any may have.
@@ -21,22 +21,20 @@ final class ClusterFollower: MembershipFollower {
         self.pool = pool
         var loader = ProjectionLoader()
         loader.cluster = id
-        projection = try await loader.load(log)
-        let number = projection.reader.partition(of: id) ?? 0
-        partition = TopicPartition(.journal, number)
+        let projection = try await loader.load(log)
         reader = try await pool.take()
-        reader.assign(partition, from: projection.reader.positions[number] ?? .zero)
+        journal = JournalFollower(projection, reader)
         try check()
     }
 
     deinit {
-        reader.unassign(partition)
+        journal.releaseReader()
         pool.put(reader)
     }
 
     /// Nil if the log contains nothing about the cluster.
     var state: ClusterState? {
-        projection.reader.state(of: id).flatMap { $0.head.sequence.value > 0 ? $0 : nil }
+        journal.state(of: id).flatMap { $0.head.sequence.value > 0 ? $0 : nil }
     }
 
     var membership: Membership {
@@ -62,12 +60,9 @@ final class ClusterFollower: MembershipFollower {
     /// The new decisions; empty at the time limit, and while the log does not answer.
     func next(waitingUpTo limit: Duration) async throws -> [HistoryEntry] {
         var entries: [HistoryEntry] = []
-        let observer = Projection.Observer(before: noteChange) { [id] entry, _ in
-            if entry.cluster == id { entries.append(entry) }
-        }
         do {
-            for batch in try await reader.next(max: 1024, waitingUpTo: limit) {
-                try projection.read(batch, observer: observer)
+            try await journal.read(waitingUpTo: limit, before: noteChange) { [id] entry, _ in
+                if entry.cluster == id { entries.append(entry) }
             }
         } catch let error as LogError where error.isTransient {
             try await Task.sleep(for: min(limit, .milliseconds(200)))
@@ -88,9 +83,10 @@ final class ClusterFollower: MembershipFollower {
 
     /// Unreadable decisions are never skipped, because the state after them is unknown.
     private func check() throws(ClientError) {
-        guard let index = projection.reader.index(of: id),
-            let reason = projection.reader.clusters[index].stopped
-        else { return }
+        let chains = journal.projection.reader
+        guard let index = chains.index(of: id), let reason = chains.clusters[index].stopped else {
+            return
+        }
         throw .unusable("the journal of \(id) cannot be read on by this version: \(reason)")
     }
 }

@@ -69,7 +69,8 @@ package final class JournalFollower {
         try await read(waitingUpTo: limit, before: nil, after: after)
     }
 
-    private func read(
+    /// The same, with a look at each cluster before its decision.
+    package func read(
         waitingUpTo limit: Duration, before: Projection.Preview?,
         after: @escaping Projection.Review
     ) async throws {
@@ -85,6 +86,13 @@ package final class JournalFollower {
         } catch .unavailable {
             try await Task.sleep(for: min(limit, .milliseconds(500)))
             return []
+        }
+    }
+
+    /// Leaves the reader without partitions, so that it can serve another purpose.
+    package func releaseReader() {
+        for partition in projection.reader.positions.keys {
+            reader.unassign(TopicPartition(.journal, partition))
         }
     }
 

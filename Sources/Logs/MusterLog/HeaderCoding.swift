@@ -1,5 +1,6 @@
 package import MusterFormat
 package import MusterValues
+internal import Synchronization
 
 /// The headers of a record as one sequence of bytes, for backends that cannot store headers.
 ///
@@ -39,28 +40,39 @@ package enum HeaderCoding {
     }
 
     /// Calls `body` with each header that `encode` has encoded, in order. Name and value are
-    /// borrowed for the call. Texts without escapes are not copied; nearly all texts have none.
+    /// borrowed for the call.
     ///
-    /// If the file was changed by another program, the bytes may be invalid. Then `body` gets the
-    /// bytes from the first invalid one as a header with an empty name, so that no data is hidden.
+    /// If the file was changed by another program, the bytes may be invalid. Then `body` gets them as a
+    /// header with an empty name, so that no data is hidden.
     package static func walk(
         _ bytes: UnsafeRawBufferPointer,
         _ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer?) -> Void
     ) {
-        func part(_ range: Range<Int>) -> UnsafeRawBufferPointer {
-            UnsafeRawBufferPointer(rebasing: bytes[range])
-        }
-        var scanner = HeaderScanner(bytes: bytes)
-        while let (name, value) = scanner.next() {
-            if scanner.hasEscapes {
-                let value = value.map { scanner.unescaped($0) }
-                scanner.unescaped(name).withUnsafeBytes { name in value.borrow { body(name, $0) } }
-            } else {
-                body(part(name), value.map(part))
+        let isText = bytes.first == UInt8(ascii: "{")
+        let end = isText ? walk(text: bytes, body) : PackedHeaders.each(in: bytes, body)
+        if end == bytes.count { return }
+        body(
+            UnsafeRawBufferPointer(rebasing: bytes[..<0]),
+            UnsafeRawBufferPointer(rebasing: bytes[end...]))
+    }
+
+    /// - Returns: the number of bytes that were read: all or none.
+    private static func walk(
+        text bytes: UnsafeRawBufferPointer,
+        _ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer?) -> Void
+    ) -> Int {
+        HeaderReaders.with { reader in
+            // The caller passes invalid bytes on as they are.
+            try? reader.read(bytes, .exact) { root throws(JSONReadError) in
+                let members = try root.object().members
+                for member in members where !member.value.isNull { _ = try member.value.text() }
+                for (name, value) in members {
+                    let text = value.isNull ? nil : UnsafeRawBufferPointer(try value.text().bytes)
+                    body(UnsafeRawBufferPointer(name.bytes), text)
+                }
+                return bytes.count
             }
-        }
-        let rest = scanner.place..<bytes.count
-        if !rest.isEmpty { body(part(0..<0), part(rest)) }
+        } ?? 0
     }
 
     /// Whether the bytes are well-formed UTF-8.
@@ -79,12 +91,13 @@ package enum HeaderCoding {
         let packed = PackedHeaders { writer in batch.eachHeader(at: index) { writer.add($0, $1) } }
         return packed.count == 0 ? nil : packed.bytes
     }
-
-    fileprivate static let digits = [UInt8]("0123456789abcdef".utf8)
 }
 
-/// Writes headers in the first form.
+/// Writes headers in the first form. `JSONWriter` escapes line breaks in another way, and checkpoints keep
+/// hashes of these bytes.
 private struct HeaderText {
+    private static let digits = [UInt8]("0123456789abcdef".utf8)
+
     private var out: [UInt8] = []
 
     init() { out.reserveCapacity(512) }
@@ -118,8 +131,8 @@ private struct HeaderText {
                 out.append(byte)
             case 0..<0x20:
                 out.append(contentsOf: "\\u00".utf8)
-                out.append(HeaderCoding.digits[Int(byte >> 4)])
-                out.append(HeaderCoding.digits[Int(byte & 15)])
+                out.append(Self.digits[Int(byte >> 4)])
+                out.append(Self.digits[Int(byte & 15)])
             default:
                 out.append(byte)
             }
@@ -127,106 +140,16 @@ private struct HeaderText {
     }
 }
 
-/// Finds the names and values in the output of `HeaderCoding.encode`. Rejects all other input.
-private struct HeaderScanner {
-    /// The positions of a name and its value.
-    typealias Header = (name: Range<Int>, value: Range<Int>?)
+/// JSON readers for any thread. Making one takes longer than reading the headers of a record.
+private enum HeaderReaders {
+    /// Only the thread that has taken it from `idle` uses its reader.
+    private struct Idle: @unchecked Sendable { let reader: JSONReader }
 
-    let bytes: UnsafeRawBufferPointer
-    /// The end of the valid bytes so far.
-    private(set) var place = 0
-    /// Whether the last header has escapes.
-    private(set) var hasEscapes = false
+    private static let idle = Mutex<[Idle]>([])
 
-    init(bytes: UnsafeRawBufferPointer) { self.bytes = bytes }
-
-    /// The next header; nil at the end and at invalid bytes.
-    mutating func next() -> Header? {
-        let start = place
-        hasEscapes = false
-        if bytes.first == UInt8(ascii: "{") {
-            if take(UInt8(ascii: start == 0 ? "{" : ",")), let header = member() { return header }
-            place = start
-            if start > 0 { _ = take(UInt8(ascii: "}")) }
-        } else {
-            if start > 0 || take(0), let header = frames() { return header }
-            place = start
-        }
-        return nil
-    }
-
-    private mutating func frames() -> Header? {
-        guard case .some(.some(let name)) = frame(), let value = frame() else { return nil }
-        return (name, value)
-    }
-
-    /// Reads a length and its bytes. Returns nil if they are invalid, and `.some(nil)` for a
-    /// missing value.
-    private mutating func frame() -> Range<Int>?? {
-        guard bytes.count - place >= 4 else { return nil }
-        let length = UInt32(bigEndian: bytes.loadUnaligned(fromByteOffset: place, as: UInt32.self))
-        place += 4
-        if length == .max { return .some(nil) }
-        guard bytes.count - place >= Int(length) else { return nil }
-        defer { place += Int(length) }
-        return place..<place + Int(length)
-    }
-
-    private mutating func member() -> Header? {
-        guard let name = text(), take(UInt8(ascii: ":")) else { return nil }
-        if take(UInt8(ascii: "n")) {
-            for byte in "ull".utf8 where !take(byte) { return nil }
-            return (name, nil)
-        }
-        return text().map { (name, $0) }
-    }
-
-    /// Reads a string and returns its position without the quotes; nil if there is no valid string.
-    private mutating func text() -> Range<Int>? {
-        guard take(UInt8(ascii: "\"")) else { return nil }
-        let start = place
-        while place < bytes.count {
-            let byte = bytes[place]
-            place += 1
-            if byte == UInt8(ascii: "\"") { return start..<place - 1 }
-            if byte == UInt8(ascii: "\\") {
-                hasEscapes = true
-                if escape() == nil { return nil }
-            }
-        }
-        return nil
-    }
-
-    /// The bytes of a string, with its escapes decoded.
-    func unescaped(_ text: Range<Int>) -> [UInt8] {
-        var out: [UInt8] = []
-        var scanner = self
-        scanner.place = text.lowerBound
-        while scanner.place < text.upperBound {
-            let byte = bytes[scanner.place]
-            scanner.place += 1
-            out.append(byte == UInt8(ascii: "\\") ? scanner.escape() ?? byte : byte)
-        }
-        return out
-    }
-
-    private mutating func take(_ byte: UInt8) -> Bool {
-        guard place < bytes.count, bytes[place] == byte else { return false }
-        place += 1
-        return true
-    }
-
-    /// Reads the characters after a backslash: a quote, a backslash, or the code of a control
-    /// character.
-    private mutating func escape() -> UInt8? {
-        if take(UInt8(ascii: "\"")) { return UInt8(ascii: "\"") }
-        if take(UInt8(ascii: "\\")) { return UInt8(ascii: "\\") }
-        for byte in "u00".utf8 where !take(byte) { return nil }
-        let isHigh = take(UInt8(ascii: "1"))
-        guard isHigh || take(UInt8(ascii: "0")), place < bytes.count,
-            let digit = HeaderCoding.digits.firstIndex(of: bytes[place])
-        else { return nil }
-        place += 1
-        return UInt8(digit) + (isHigh ? 16 : 0)
+    static func with<Result>(_ body: (JSONReader) -> Result) -> Result {
+        let taken = idle.withLock { $0.popLast() } ?? Idle(reader: JSONReader())
+        defer { idle.withLock { $0.append(taken) } }
+        return body(taken.reader)
     }
 }

@@ -31,17 +31,16 @@ package struct Credential: Sendable {
         guard let path = path ?? getenv("MUSTER_CREDENTIAL").map({ String(cString: $0) }) else {
             throw .permission(log: log, reason: "it needs a credential; see `muster help token`")
         }
-        guard let file = fopen(path, "re") else {
-            let cause = String(cString: strerror(errno))
+        let bytes: [UInt8]
+        do {
+            bytes = try FileContent.read(path, upTo: Self.bytesMax + 1)
+        } catch {
             // Somebody may have given the token in place of its file.
             throw .permission(
-                log: log, reason: "the file of the credential cannot be opened: \(cause)")
+                log: log, reason: "the file of the credential cannot be opened: \(error)")
         }
-        defer { fclose(file) }
-        var bytes = [UInt8](repeating: 0, count: Self.bytesMax + 1)
-        let count = Int(fread(&bytes, 1, bytes.count, file))
         let folder = path.lastIndex(of: "/").map { String(path[...$0]) } ?? ""
-        if let trouble = take(Array(bytes[..<count]), in: folder) {
+        if let trouble = take(bytes, in: folder) {
             throw .permission(log: log, reason: "\(path) \(trouble)")
         }
         self.path = path
@@ -60,8 +59,8 @@ package struct Credential: Sendable {
     /// - Returns: what is wrong with the file; nil if nothing is.
     private mutating func take(_ bytes: [UInt8], in folder: String) -> String? {
         if bytes.count > Self.bytesMax { return "has more than \(Self.bytesMax) bytes" }
-        let lines = String(decoding: SavedText.utf8(bytes), as: UTF8.self)
-            .split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+        guard let text = SavedText.string(bytes) else { return "has " + SavedText.zeroBytes }
+        let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
         for (index, line) in lines.map(\.withoutComment.bare).enumerated()
         where !["", "---", "..."].contains(line) {
             if let trouble = take(line: line, in: folder) {

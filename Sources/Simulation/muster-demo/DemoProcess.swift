@@ -48,17 +48,14 @@ struct DemoProcess: Sendable {
     private static func spawn(
         _ words: [String], _ environment: [String: String], _ output: String
     ) throws(CommandError) -> pid_t {
-        let nothing = open("/dev/null", O_RDONLY | O_CLOEXEC)
         let file = open(output, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o644)
-        let code = errno
-        defer { for each in [nothing, file] where each >= 0 { close(each) } }
-        guard nothing >= 0, file >= 0 else {
-            throw FileProblem.failed(String(cString: strerror(code))).commandError(output)
-        }
-        do throws(ChildProcess.Problem) {
-            return try ChildProcess.start(
+        guard file >= 0 else { throw FileProblem.ofSystem.commandError(output) }
+        defer { close(file) }
+        do throws(SystemError) {
+            return try ChildProcess(
                 words, environment: environment.map { "\($0)=\($1)" },
-                streams: (nothing, file, file), in: .session)
+                streams: (.nothing, .file(file), .file(file)), in: .session
+            ).id
         } catch {
             throw CommandError(.failed, "\(words[0]) could not be started: \(error.description)")
         }

@@ -26,6 +26,62 @@ csimdjson_tape csimdjson_parse(csimdjson_parser *parser, const void *bytes, size
     return {document.tape.get(), document.string_buf.get()};
 }
 
+/// Reads every part of a value, because simdjson's second interface checks only what is read.
+/// `levels` is the number of objects and arrays that may still begin.
+template <class Value> static simdjson::error_code read_all(Value &value, size_t levels) {
+    using simdjson::ondemand::json_type;
+    json_type type;
+    SIMDJSON_TRY(value.type().get(type));
+    if ((type == json_type::object || type == json_type::array) && levels == 0)
+        return simdjson::DEPTH_ERROR;
+    switch (type) {
+    case json_type::object:
+        for (auto field : value.get_object()) {
+            SIMDJSON_TRY(field.unescaped_key().error());
+            auto member = field.value();
+            SIMDJSON_TRY(read_all(member, levels - 1));
+        }
+        return simdjson::SUCCESS;
+    case json_type::array:
+        for (auto element : value.get_array()) SIMDJSON_TRY(read_all(element, levels - 1));
+        return simdjson::SUCCESS;
+    case json_type::string: return value.get_string().error();
+    case json_type::number: return value.get_number().error();
+    case json_type::boolean: return value.get_bool().error();
+    default: return value.is_null().error();
+    }
+}
+
+csimdjson_fault csimdjson_find_fault(const void *bytes, size_t count, size_t depth_max) {
+    simdjson::padded_string text(static_cast<const char *>(bytes), count);
+    simdjson::ondemand::parser parser;
+    simdjson::ondemand::document document;
+    simdjson::error_code code = parser.iterate(text).get(document);
+    ptrdiff_t offset = -1;
+    if (code == simdjson::SUCCESS) {
+        code = read_all(document, depth_max);
+        const char *place;
+        if (code != simdjson::INCOMPLETE_ARRAY_OR_OBJECT && !document.current_location().get(place))
+            offset = place - text.data();
+        if (code == simdjson::SUCCESS && offset >= 0) code = simdjson::TRAILING_CONTENT;
+    }
+    // A document that begins with a wrong word has nothing before its rest.
+    if (code == simdjson::TRAILING_CONTENT && offset == 0) code = simdjson::TAPE_ERROR;
+    switch (code) {
+    case simdjson::DEPTH_ERROR: return {nullptr, offset};
+    case simdjson::EMPTY: return {"there is no JSON: nothing but white space", offset};
+    case simdjson::UTF8_ERROR: return {"not valid UTF-8", offset};
+    case simdjson::UNCLOSED_STRING: return {"no valid JSON: a string has no closing quote", offset};
+    case simdjson::UNESCAPED_CHARS: return {"a control character in a string must be escaped", offset};
+    case simdjson::STRING_ERROR: return {"no valid JSON: a wrong escape, or a lone surrogate", offset};
+    case simdjson::NUMBER_ERROR: return {"no valid JSON: a wrong number, or one beyond 64 bits", offset};
+    case simdjson::TRAILING_CONTENT: return {"no valid JSON: more follows after the document", offset};
+    case simdjson::INCOMPLETE_ARRAY_OR_OBJECT:
+        return {"no valid JSON: it does not end with the bracket that closes it", offset};
+    default: return {"no valid JSON: a value, a quote, a comma or a bracket is wrong or missing", offset};
+    }
+}
+
 size_t csimdjson_minify(const void *bytes, size_t count, void *target) {
     size_t written = 0;
     simdjson::error_code code = simdjson::minify(

@@ -75,7 +75,7 @@ class RefusalTests(unittest.TestCase):
                     (["--kafka-controller", "host"], "--kafka-controller needs HOST:PORT, not host"),
                     (["--kafka-controller", "h:1"], "is not formatted, so the number of the controller is unknown"),
                     (["--kafka-config", "x"], "--kafka-config is given without --kafka-controller"),
-                    (["--kafka-controller", "h:1", "--kafka-config", data / "none"], "does not exist"),
+                    (["--kafka-controller", "h:1", "--kafka-config", data / "none"], "No such file"),
                     (["--kafka-controller", "h:1", "--etcd", "http://h:1"], "either --etcd or --kafka-controller")):
                 with self.subTest(sentence):
                     self.assertIn(sentence, muster.run(*agent, *more, check=False).stderr)

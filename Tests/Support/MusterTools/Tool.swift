@@ -36,10 +36,12 @@ package final class Tool: Sendable {
     ) throws {
         (output, errors) = (try Stream(), try Stream())
         let source = try Stream(input)
-        process = try ChildProcess.start(
+        process = try ChildProcess(
             ["/usr/bin/env", "--chdir", folder?.path(percentEncoded: false) ?? "."] + words,
             environment: (environment ?? ProcessInfo.processInfo.environment).map { "\($0)=\($1)" },
-            streams: (source.descriptor, output.descriptor, errors.descriptor), in: .group)
+            streams: (.file(source.descriptor), .file(output.descriptor), .file(errors.descriptor)),
+            in: .group
+        ).id
         withExtendedLifetime(source) {}
     }
 

@@ -1,6 +1,7 @@
 internal import CSimdJSON
+internal import MusterRuntime
 
-/// simdjson's parser with its buffers. No other file of this module calls C functions.
+/// simdjson's parser with its buffers. No other file calls simdjson.
 ///
 /// Owner of the C++ object and of the memory of its documents: this object, which frees them in
 /// `deinit`. Thread: one at a time. Lifetime of a document: until the next `parse`.
@@ -18,6 +19,23 @@ final class JSONLibrary {
         let tape = csimdjson_parse(parser, start, bytes.count)
         guard let words = tape.words, let strings = tape.strings else { return nil }
         return JSONValue(words: words, strings: strings, index: 1, strictness: strictness)
+    }
+
+    /// Why `parse` has rejected a document.
+    @inline(never)
+    static func error(in bytes: UnsafeRawBufferPointer, _ strictness: JSONStrictness)
+        -> JSONReadError
+    {
+        if bytes.starts(with: [0xEF, 0xBB, 0xBF]) {
+            return JSONReadError(sentence: "begins with a byte order mark; leave it out", offset: 0)
+        }
+        if let zero = bytes.firstIndex(of: 0) {
+            return JSONReadError(sentence: SavedText.zeroBytes, offset: zero)
+        }
+        let fault = csimdjson_find_fault(bytes.baseAddress, bytes.count, strictness.depthMax)
+        return JSONReadError(
+            sentence: fault.sentence.map { String(cString: $0) } ?? strictness.depthSentence,
+            offset: fault.offset < 0 ? nil : fault.offset)
     }
 }
 

@@ -94,6 +94,7 @@ package struct JSONObject {
     /// All members in the order of the document.
     package var members: [(name: JSONText, value: JSONValue)] {
         var members: [(name: JSONText, value: JSONValue)] = []
+        members.reserveCapacity(count)
         var place = value.index + 1
         while place < end {
             let member = value.at(place + 1)

@@ -1,4 +1,4 @@
-internal import MusterValues
+internal import MusterRuntime
 
 /// Why an input, another document or one of its values cannot be read. The quarantine record of an
 /// input contains this.
@@ -9,8 +9,7 @@ package struct JSONReadError: Error, Hashable, Sendable {
     /// about a record or its headers, or if the document is not JSON. It contains untrusted member
     /// names: use `description` to show it.
     package var pointer: String?
-    /// The place as a byte offset, if the document is not JSON or is nested too deeply; nil
-    /// otherwise.
+    /// The place as a byte offset, if the document is not JSON and simdjson tells where; nil otherwise.
     package var offset: Int?
     /// Whether a member or a word is unknown, for instance because a later version has written it.
     package var isUnknown = false
@@ -41,20 +40,10 @@ package enum JSONExcerpt {
     /// The first code points of a text. Quotes, backslashes and everything that can control a
     /// terminal are escaped.
     package static func escaped(_ text: String, charactersMax: Int) -> String {
-        var result = ""
-        for (index, scalar) in text.unicodeScalars.enumerated() {
-            if index == charactersMax { return result + "…" }
-            switch scalar {
-            case "\"", "\\": result += "\\\(scalar)"
-            case "/": result += "/"
-            default:
-                if NameError.forbiddenRanges.contains(where: { $0.contains(scalar.value) }) {
-                    result += "\\u{\(String(scalar.value, radix: 16))}"
-                } else {
-                    result.unicodeScalars.append(scalar)
-                }
-            }
-        }
-        return result
+        let start = text.unicodeScalars.prefix(charactersMax)
+        let rest = start.endIndex < text.unicodeScalars.endIndex ? "…" : ""
+        return EscapedText.escape(String(start)).unicodeScalars.map {
+            $0 == "\"" ? "\\\"" : String($0)
+        }.joined() + rest
     }
 }

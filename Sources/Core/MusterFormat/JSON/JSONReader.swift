@@ -4,14 +4,12 @@
 /// during the `read` call that passes them. A nested `read` of the same reader traps.
 package final class JSONReader {
     private let library: JSONLibrary
-    /// For exact documents with the maximum depth, because simdjson counts depth differently.
-    private lazy var deepLibrary = JSONLibrary(
-        capacity: 1024, depthMax: JSONStrictness.exact.depthMax + 1)
     private var isReading = false
 
     /// - Parameter capacity: the initial size of the buffers. They grow for longer documents.
     package init(capacity: Int = 4096) {
-        library = JSONLibrary(capacity: capacity, depthMax: JSONStrictness.exact.depthMax)
+        // simdjson's limit is one above the number of objects and arrays that it accepts.
+        library = JSONLibrary(capacity: capacity, depthMax: JSONStrictness.exact.depthMax + 1)
     }
 
     /// Parses a document and returns the result of `body`.
@@ -24,10 +22,9 @@ package final class JSONReader {
         precondition(!isReading, "a JSONReader was used inside its own read call")
         isReading = true
         defer { isReading = false }
-        let root =
-            if let root = library.parse(bytes, strictness) { root } else {
-                try parseAgain(bytes, strictness)
-            }
+        guard let root = library.parse(bytes, strictness) else {
+            throw JSONLibrary.error(in: bytes, strictness)
+        }
         if strictness == .input || strictness == .journaled { try root.checkStrictly() }
         return try body(root)
     }
@@ -38,19 +35,6 @@ package final class JSONReader {
         _ body: (JSONValue) throws(JSONReadError) -> Result
     ) throws(JSONReadError) -> Result {
         try bytes.borrow { bytes throws(JSONReadError) in try read(bytes, strictness, body) }
-    }
-
-    /// Finds what simdjson has rejected, and where.
-    @inline(never)
-    private func parseAgain(
-        _ bytes: UnsafeRawBufferPointer, _ strictness: JSONStrictness
-    ) throws(JSONReadError) -> JSONValue {
-        var syntax = JSONSyntax(bytes, depthMax: strictness.depthMax)
-        try syntax.check()
-        guard let root = deepLibrary.parse(bytes, strictness) else {
-            throw JSONReadError(sentence: "not read by simdjson")
-        }
-        return root
     }
 }
 

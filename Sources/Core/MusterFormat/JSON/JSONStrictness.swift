@@ -8,7 +8,7 @@ package enum JSONStrictness: UInt8, Hashable, Sendable {
     /// again as `input`.
     case common
     /// A record of the journal or a snapshot. Unknown and duplicate members are errors, reported by
-    /// `JSONObject.finish`. The depth is at most 64.
+    /// `JSONObject.finish`. The depth is at most 64, without an empty object or array at the end.
     case exact
     /// An input in the journal, as a structured CloudEvent. It is read like `input`, with a depth
     /// of 33, because the data of a binary event was the whole document.
@@ -22,6 +22,9 @@ package enum JSONStrictness: UInt8, Hashable, Sendable {
         case .journaled: 33
         }
     }
+
+    /// The error for a document that is nested more deeply.
+    var depthSentence: String { "more than \(depthMax) objects and arrays inside each other" }
 
     /// The maximum number of members in an object of an input.
     package static let membersMax = 256

@@ -62,3 +62,7 @@ package struct JSONText {
         base.loadUnaligned(fromByteOffset: offset, as: UInt32.self)
     }
 }
+
+/// Matches a byte with an ASCII character.
+@inline(__always)
+func ~= (character: Unicode.Scalar, byte: UInt8) -> Bool { byte == UInt8(ascii: character) }

@@ -11,10 +11,7 @@ extension JSONValue {
             switch value.tag {
             case Tag.object, Tag.array:
                 depth += 1
-                if depth > strictness.depthMax {
-                    throw value.invalid(
-                        "more than \(strictness.depthMax) objects and arrays inside each other")
-                }
+                if depth > strictness.depthMax { throw value.invalid(strictness.depthSentence) }
                 if value.tag == Tag.object { try value.checkNames() }
                 place += 1
             case Tag.objectEnd, Tag.arrayEnd:

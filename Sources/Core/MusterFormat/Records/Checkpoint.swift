@@ -44,7 +44,7 @@ package struct Checkpoint: Hashable, Sendable {
     }
 
     /// The version of this program's fold. Snapshots and checkpoints of other versions are ignored.
-    package static let foldVersionOfProgram: UInt32 = 17
+    package static let foldVersionOfProgram: UInt32 = 18
 
     /// The header with the marks. Earlier releases refuse unknown members of a checkpoint, but
     /// ignore headers.

@@ -62,18 +62,34 @@ package struct PackedHeaders: Hashable, Sendable {
 
     /// Calls `body` with each header, in order. Name and value are borrowed for the call.
     package func each(_ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer?) -> Void) {
-        bytes.withUnsafeBytes { all in
-            var place = 1
-            func frame() -> UnsafeRawBufferPointer? {
-                let length = UInt32(
-                    bigEndian: all.loadUnaligned(fromByteOffset: place, as: UInt32.self))
-                place += 4
-                if length == .max { return nil }
-                defer { place += Int(length) }
-                return UnsafeRawBufferPointer(rebasing: all[place..<place + Int(length)])
-            }
-            while place < all.count, let name = frame() { body(name, frame()) }
+        _ = bytes.withUnsafeBytes { Self.each(in: $0, body) }
+    }
+
+    /// The same for stored bytes, which may be damaged.
+    ///
+    /// - Returns: the end of the last whole header.
+    package static func each(
+        in all: UnsafeRawBufferPointer,
+        _ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer?) -> Void
+    ) -> Int {
+        guard all.first == 0 else { return 0 }
+        var (place, end) = (1, 1)
+        // Nil if the bytes end too early, and `.some(nil)` for a missing value.
+        func frame() -> UnsafeRawBufferPointer?? {
+            guard all.count - place >= 4 else { return nil }
+            let length = UInt32(
+                bigEndian: all.loadUnaligned(fromByteOffset: place, as: UInt32.self))
+            place += 4
+            if length == .max { return .some(nil) }
+            guard all.count - place >= Int(length) else { return nil }
+            defer { place += Int(length) }
+            return UnsafeRawBufferPointer(rebasing: all[place..<place + Int(length)])
         }
+        while case let name?? = frame(), let value = frame() {
+            body(name, value)
+            end = place
+        }
+        return end
     }
 
     package var all: [Header] {

@@ -34,8 +34,10 @@ struct KubernetesAPI: Sendable {
 
     /// The first word of a small file.
     static func line(of path: String) throws(LocalProblem) -> String {
-        let bytes = SavedText.utf8(try LocalFile.content(of: path, max: 64 << 10))
-        return String(decoding: bytes.split { $0 <= 0x20 }.first ?? [], as: UTF8.self)
+        guard let text = SavedText.string(try LocalFile.content(of: path, max: 64 << 10)) else {
+            throw LocalProblem("\(path) has \(SavedText.zeroBytes)")
+        }
+        return String(text.split(whereSeparator: \.isWhitespace).first ?? "")
     }
 
     // MARK: Reading

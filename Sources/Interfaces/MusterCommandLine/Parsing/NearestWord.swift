@@ -25,7 +25,8 @@ package enum NearestWord {
         return best?.word
     }
 
-    private static func editDistance(_ left: [Unicode.Scalar], _ right: [Unicode.Scalar]) -> Int {
+    /// The number of edits that turn one text into the other.
+    package static func editDistance(_ left: [Unicode.Scalar], _ right: [Unicode.Scalar]) -> Int {
         var older: [Int] = []
         var old = Array(0...right.count)
         for i in left.indices {

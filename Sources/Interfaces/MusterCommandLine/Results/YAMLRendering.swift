@@ -1,77 +1,88 @@
+internal import CYAML
 import MusterRuntime
 
 /// Writes results as YAML that readers of versions 1.1 and 1.2 understand like the JSON. Everything
 /// but plain words is quoted.
 package enum YAMLRendering {
     /// Returns a complete document.
-    package static func page(_ value: ResultValue) -> String { block(value, "\n") + "\n" }
+    package static func page(_ value: ResultValue) -> String {
+        let emitter = Emitter()
+        emitter.emit { yaml_stream_start_event_initialize($0, YAML_UTF8_ENCODING) }
+        emitter.emit { yaml_document_start_event_initialize($0, nil, nil, nil, 1) }
+        emitter.write(value)
+        emitter.emit { yaml_document_end_event_initialize($0, 1) }
+        // libyaml leaves marks of the writing direction as they are. They are all in quotes.
+        return String(decoding: emitter.output, as: UTF8.self).unicodeScalars.map { scalar in
+            if scalar == "\n" || !EscapedText.isHidden(scalar) { return String(scalar) }
+            let digits = String(scalar.value, radix: 16, uppercase: true)
+            return "\\U" + String(repeating: "0", count: 8 - digits.count) + digits
+        }.joined()
+    }
+}
 
-    /// - Parameter lineBreak: a line break and the indentation of the value.
-    private static func block(_ value: ResultValue, _ lineBreak: String) -> String {
+/// libyaml's emitter, for one document.
+private final class Emitter {
+    private let emitter = UnsafeMutablePointer<yaml_emitter_t>.allocate(capacity: 1)
+    private(set) var output: [UInt8] = []
+
+    init() {
+        yaml_emitter_initialize(emitter)
+        yaml_emitter_set_unicode(emitter, 1)
+        yaml_emitter_set_width(emitter, -1)
+        yaml_emitter_set_output(
+            emitter,
+            { owner, bytes, count in
+                guard let owner else { return 0 }
+                Unmanaged<Emitter>.fromOpaque(owner).takeUnretainedValue().output +=
+                    UnsafeBufferPointer(start: bytes, count: count)
+                return 1
+            }, Unmanaged.passUnretained(self).toOpaque())
+    }
+
+    deinit {
+        yaml_emitter_delete(emitter)
+        emitter.deallocate()
+    }
+
+    func emit(_ make: (UnsafeMutablePointer<yaml_event_t>) -> Int32) {
+        var event = yaml_event_t()
+        let isWritten = make(&event) == 1 && yaml_emitter_emit(emitter, &event) == 1
+        precondition(isWritten, "libyaml has no memory")
+    }
+
+    func write(_ value: ResultValue) {
         switch value {
         case .object(let members):
-            if members.isEmpty { return "{}" }
-            return members.map { text($0.name) + ":" + inner($0.value, lineBreak) }
-                .joined(separator: lineBreak)
+            emit { yaml_mapping_start_event_initialize($0, nil, nil, 1, YAML_BLOCK_MAPPING_STYLE) }
+            for member in members {
+                write(.text(member.name))
+                write(member.value)
+            }
+            emit(yaml_mapping_end_event_initialize)
         case .array(let elements):
-            if elements.isEmpty { return "[]" }
-            return elements.map { element in
-                // The first member of an object follows the dash.
-                if case .object = element { return "- " + block(element, lineBreak + "  ") }
-                return "-" + inner(element, lineBreak)
-            }.joined(separator: lineBreak)
-        case .text(let text): return Self.text(text)
-        case .id, .number, .duration, .flag, .time: return JSONRendering.line(value)
+            emit {
+                yaml_sequence_start_event_initialize($0, nil, nil, 1, YAML_BLOCK_SEQUENCE_STYLE)
+            }
+            for element in elements { write(element) }
+            emit(yaml_sequence_end_event_initialize)
+        case .text(let text): write(text, isPlain: Self.isWord(text))
+        case .id(let number): write("\(number)", isPlain: false)
+        case .time(let time): write(RFC3339.text(milliseconds: time), isPlain: false)
+        case .number, .duration, .flag: write(JSONRendering.line(value), isPlain: true)
         }
     }
 
-    /// A value after a name or a dash. Members and elements begin on the next line.
-    private static func inner(_ value: ResultValue, _ lineBreak: String) -> String {
-        let isBlock =
-            switch value {
-            case .object(let members): !members.isEmpty
-            case .array(let elements): !elements.isEmpty
-            default: false
-            }
-        return (isBlock ? lineBreak + "  " : " ") + block(value, lineBreak + "  ")
+    private func write(_ text: String, isPlain: Bool) {
+        let style = isPlain ? YAML_PLAIN_SCALAR_STYLE : YAML_DOUBLE_QUOTED_SCALAR_STYLE
+        emit {
+            yaml_scalar_event_initialize($0, nil, nil, text, Int32(text.utf8.count), 1, 1, style)
+        }
     }
 
-    private static let reserved: Set<String> = [
-        "y", "n", "yes", "no", "on", "off", "true", "false", "null",
-    ]
-
-    /// Plain if it consists of ASCII letters, digits, `_`, `-`, `.` and `/`, starts with a letter
-    /// and has no special meaning; otherwise in double quotes.
-    private static func text(_ text: String) -> String {
-        let hasPlainCharacters = text.unicodeScalars.allSatisfy {
-            switch $0 {
-            case "a"..."z", "A"..."Z", "0"..."9", "_", "-", ".", "/": true
-            default: false
-            }
-        }
-        let isPlain =
-            hasPlainCharacters && text.first?.isLetter == true
-            && !reserved.contains(text.lowercased())
-        return isPlain ? text : quoted(text)
-    }
-
-    private static func quoted(_ text: String) -> String {
-        var quoted = "\""
-        for scalar in text.unicodeScalars {
-            switch scalar {
-            case "\"": quoted += "\\\""
-            case "\\": quoted += "\\\\"
-            case "\n": quoted += "\\n"
-            case "\r": quoted += "\\r"
-            case "\t": quoted += "\\t"
-            // YAML allows only printable characters, and some readers refuse those beyond the first
-            // plane.
-            case _ where EscapedText.isHidden(scalar) || scalar.value > 0xFFFD:
-                let digits = String(scalar.value, radix: 16, uppercase: true)
-                quoted += "\\U" + String(repeating: "0", count: 8 - digits.count) + digits
-            default: quoted.unicodeScalars.append(scalar)
-            }
-        }
-        return quoted + "\""
+    /// Whether no reader takes it for a number, a time or a truth value. libyaml does not know about these.
+    private static func isWord(_ text: String) -> Bool {
+        let reserved = ["y", "n", "yes", "no", "on", "off", "true", "false", "null"]
+        return text.first?.isLetter == true && !reserved.contains(text.lowercased())
+            && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "_-./".contains($0)) }
     }
 }

@@ -69,21 +69,14 @@ extension ProcessContext {
     }
 
     private static func read(path: String) throws(FileProblem) -> [UInt8] {
-        let descriptor = path == "-" ? STDIN_FILENO : open(path, O_RDONLY | O_CLOEXEC)
-        guard descriptor >= 0 else { throw .ofSystem }
-        defer { if path != "-" { close(descriptor) } }
-        var bytes: [UInt8] = []
-        var chunk = [UInt8](repeating: 0, count: 64 * 1024)
-        while bytes.count <= 256 * 1024 {
-            let count = Glibc.read(descriptor, &chunk, chunk.count)
-            if count == 0 { break }
-            if count > 0 {
-                bytes += chunk[..<count]
-            } else if errno != EINTR {
-                throw .ofSystem
-            }
+        let count = 256 * 1024 + 1
+        do {
+            return path == "-"
+                ? try FileContent.read(from: STDIN_FILENO, upTo: count)
+                : try FileContent.read(path, upTo: count)
+        } catch {
+            throw FileProblem(code: error.code)
         }
-        return bytes
     }
 
     private static func write(path: String, text: String) throws(FileProblem) {

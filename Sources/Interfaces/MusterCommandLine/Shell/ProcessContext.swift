@@ -79,12 +79,16 @@ package enum FileProblem: Error, Equatable {
     case failed(String)
 
     /// Why the last call of the system has failed.
-    package static var ofSystem: FileProblem {
-        switch errno {
-        case ENOENT: .missing
-        case EACCES, EPERM: .notPermitted
-        default: .failed(String(cString: strerror(errno)))
-        }
+    package static var ofSystem: FileProblem { FileProblem(code: errno) }
+
+    /// - Parameter code: a value of `errno`.
+    init(code: Int32) {
+        self =
+            switch code {
+            case ENOENT: .missing
+            case EACCES, EPERM: .notPermitted
+            default: .failed(String(cString: strerror(code)))
+            }
     }
 
     /// Converts the error for a command.

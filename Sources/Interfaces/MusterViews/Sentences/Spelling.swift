@@ -1,3 +1,5 @@
+internal import MusterCommandLine
+
 /// Finds names that were probably misspelt.
 package enum Spelling {
     /// Whether one name may be a misspelling of the other: they differ in case, width, separators
@@ -8,14 +10,11 @@ package enum Spelling {
         guard min(left.count, right.count) >= 4, abs(left.count - right.count) <= 1 else {
             return false
         }
-        let start = zip(left, right).prefix { $0 == $1 }.count
-        let (a, b) = (left.dropFirst(start), right.dropFirst(start))
-        let changed = [a.first, b.first].compactMap { $0 }
-        if changed.contains(where: { ("0"..."9").contains($0) }) { return false }
-        return a.dropFirst().elementsEqual(b) || a.elementsEqual(b.dropFirst())
-            || a.dropFirst().elementsEqual(b.dropFirst())
-            || a.count > 1 && b.count > 1 && a.dropFirst(2).elementsEqual(b.dropFirst(2))
-                && a.first == b.dropFirst().first && a.dropFirst().first == b.first
+        return NearestWord.editDistance(left, right) == 1 && digits(left) == digits(right)
+    }
+
+    private static func digits(_ name: [Unicode.Scalar]) -> [Unicode.Scalar] {
+        name.filter { ("0"..."9").contains($0) }
     }
 
     /// Letters and digits in lower case and of usual width.

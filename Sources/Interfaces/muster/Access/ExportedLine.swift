@@ -3,8 +3,8 @@ import MusterWire
 
 /// A record of the journal in a line of an export.
 ///
-/// A line is the value itself, as in the guide, or has the format of `kcat -J`, `sqlite3 -json`,
-/// `sqlite3 -csv` or `.mode quote`. Other columns may precede the value.
+/// A line is the value itself, as in the guide, or has the format of `kcat -J`, `sqlite3 -json` or
+/// `sqlite3 -csv`. Other columns may precede the value.
 struct ExportedLine {
     /// The value, byte for byte. If the line contains none, the line itself.
     let value: [UInt8]
@@ -41,37 +41,14 @@ struct ExportedLine {
         self.partition = partition
     }
 
-    private static let separators = Array(",|;\t".utf8)
-
-    /// The column of a row that is a record: in quotes, or without them as the last one.
+    /// The last column of a row of CSV, if it is a record. That is always in quotes, and its own quotes are doubled.
     private static func column(of row: ArraySlice<UInt8>) -> [UInt8]? {
-        var rest = row
-        while let first = rest.first {
-            if isRecord(rest) { return Array(rest) }
-            if first == UInt8(ascii: "\"") || first == UInt8(ascii: "'") {
-                let value = quoted(&rest, by: first)
-                if isRecord(value[...]) { return value }
-            }
-            guard let end = rest.firstIndex(where: separators.contains) else { return nil }
-            rest = rest[(end + 1)...]
-        }
-        return nil
-    }
-
-    /// Removes a quoted text from the start and returns it. A quote inside the text is doubled.
-    private static func quoted(_ rest: inout ArraySlice<UInt8>, by quote: UInt8) -> [UInt8] {
-        var value: [UInt8] = []
-        rest.removeFirst()
-        while let end = rest.firstIndex(of: quote) {
-            value += rest[..<end]
-            rest = rest[(end + 1)...]
-            if rest.first != quote { return value }
-            value.append(quote)
-            rest.removeFirst()
-        }
-        value += rest
-        rest = []
-        return value
+        guard
+            let start = row.firstRange(of: #""{""cluster"":"#.utf8)
+                ?? row.firstRange(of: #""{""journal"":"#.utf8)
+        else { return nil }
+        return Array(row[start.lowerBound...].dropFirst().dropLast()).replacing(
+            "\"\"".utf8, with: "\"".utf8)
     }
 
     private static func isRecord(_ text: ArraySlice<UInt8>) -> Bool {

@@ -26,7 +26,7 @@ struct AuditMemory {
 
     /// Nil if the text is damaged.
     init?(_ bytes: [UInt8]) {
-        let text = String(decoding: SavedText.utf8(bytes), as: UTF8.self)
+        guard let text = SavedText.string(bytes) else { return nil }
         for line in text.split(whereSeparator: { $0 == "\n" || $0 == "\r\n" })
         where !line.hasPrefix("#") {
             let word = line.unicodeScalars.prefix { $0 != " " }

@@ -16,10 +16,13 @@ struct ExpectedHeads {
             heads.append((head.cluster ?? chosen, head.head))
         }
         guard let path = call.text("expect-from") else { return }
-        let bytes = try call.context.read(path)
+        guard let text = SavedText.string(try call.context.read(path)) else {
+            throw CommandError.usage("\(path) has \(SavedText.zeroBytes)")
+        }
         let given = heads.count
-        for (index, line) in String(decoding: SavedText.utf8(bytes), as: UTF8.self)
-            .split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated()
+        for (index, line) in text.split(
+            omittingEmptySubsequences: false, whereSeparator: \.isNewline
+        ).enumerated()
         where !line.allSatisfy(\.isWhitespace) {
             guard let head = Self.head(Self.withoutPadding(line)) else {
                 if line.first == "#" { continue }

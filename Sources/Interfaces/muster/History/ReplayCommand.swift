@@ -12,8 +12,8 @@ enum ReplayCommand {
         discussion: """
             Reads all records and uses no snapshots. The command prints the duration, the clusters \
             and a hash of the result: SHA-256 over the states of all clusters in the format of \
-            snapshots, ordered by the bytes of their names. The same journal always has the same \
-            hash. The command ends with exit code 3 if a cluster cannot be read to its end.
+            snapshots, ordered by the bytes of their names. The same journal has the same \
+            hash in all releases that print the same hash version. The command ends with exit code 3 if a cluster cannot be read to its end.
             """,
         examples: [
             .init("replay", "rebuild the state of all clusters"),
@@ -54,7 +54,7 @@ private struct Replay: ResultObject {
         self.troubles = troubles
         var all: [UInt8] = []
         clusters = projection.clusters.map { state in
-            let json = state.asHashed.json(capacity: 16 << 10)
+            let json = state.json(capacity: 16 << 10)
             all += json
             return Cluster(
                 state: state, stateHash: SHA256.hash(of: json),
@@ -76,6 +76,11 @@ private struct Replay: ResultObject {
             $0.projection.recordCount * 1000 / UInt64(max(1, $0.elapsed.milliseconds))
         },
         .init("hash", "SHA-256 over the states of all clusters", title: "state hash") { $0.hash },
+        .init(
+            "hashVersion", "hashes of different versions cannot be compared", title: "hash version"
+        ) { _ in
+            Int(Checkpoint.foldVersionOfProgram)
+        },
         .init("clusters", "the clusters, by name", .table(nil, empty: "no clusters")) {
             $0.clusters
         },

@@ -3,22 +3,6 @@ import MusterAgent
 import MusterRuntime
 import Synchronization
 
-/// How a process has ended.
-struct ProcessEnd: Equatable, CustomStringConvertible {
-    /// As `waitpid` tells it.
-    let status: Int32
-
-    private var signal: Int32 { status & 0x7F }
-
-    /// The number that a shell would report.
-    var code: Int32 { signal == 0 ? status >> 8 & 0xFF : 128 + signal }
-
-    /// A part of a sentence.
-    var description: String {
-        signal == 0 ? "has ended with exit code \(code)" : "has ended by signal \(signal)"
-    }
-}
-
 /// The children of this process. Each has a session of its own, so no signal of the terminal reaches it.
 ///
 /// It waits for all processes, because the first process of a container also inherits orphans.
@@ -54,7 +38,6 @@ final class Children: Sendable {
 
     private let environment: [String: String]
     private let running = Mutex<[pid_t: Entry]>([:])
-    private let nothing = open("/dev/null", O_RDWR | O_CLOEXEC)
 
     /// The open files that this process has got from its parent, and passes on.
     private let inherited = Children.filesThatPassOn()
@@ -63,35 +46,34 @@ final class Children: Sendable {
     init(environment: [String: String]) { self.environment = environment }
 
     /// Starts a program with the input and output of this process. It dies with this process.
-    func startProgram(_ words: [String]) throws(ChildProcess.Problem) -> Child {
+    func startProgram(_ words: [String]) throws(SystemError) -> Child {
         try start(
-            words, environment, (STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO), tether: .killing(),
+            words, environment, ChildProcess.ownStreams, tether: .killing(),
             lastSignal: SIGTERM)
     }
 
     /// Starts a shell command whose output goes to standard error. It dies with this process.
     func startWork(_ command: String, with variables: [String: String])
-        throws(ChildProcess.Problem) -> Child
+        throws(SystemError) -> Child
     {
         try start(
             ["/bin/sh", "-c", command], environment.merging(variables) { $1 },
-            (nothing, STDERR_FILENO, STDERR_FILENO), tether: .killing(), lastSignal: SIGKILL)
+            ChildProcess.errorStreams, tether: .killing(), lastSignal: SIGKILL)
     }
 
     /// Starts a short shell command of which only the exit code counts.
-    func startQuestion(_ command: String) throws(ChildProcess.Problem) -> Child {
+    func startQuestion(_ command: String) throws(SystemError) -> Child {
         try start(
-            ["/bin/sh", "-c", command], environment, (nothing, nothing, nothing), tether: nil,
+            ["/bin/sh", "-c", command], environment, (.nothing, .nothing, .nothing), tether: nil,
             lastSignal: SIGKILL)
     }
 
     /// Call it after each SIGCHLD.
     func noteEnds() {
-        var status: Int32 = 0
-        while case let id = waitpid(-1, &status, WNOHANG), id > 0 {
+        while let (id, end) = ChildProcess.nextEnd() {
             guard let entry = running.withLock({ $0.removeValue(forKey: id) }) else { continue }
             kill(-id, entry.lastSignal)
-            entry.child.end.update { $0 = ProcessEnd(status: status) }
+            entry.child.end.update { $0 = end }
             entry.tether?.release()
         }
     }
@@ -103,19 +85,20 @@ final class Children: Sendable {
     }
 
     private func start(
-        _ words: [String], _ environment: [String: String], _ streams: (Int32, Int32, Int32),
+        _ words: [String], _ environment: [String: String], _ streams: ChildProcess.Streams,
         tether: Tether?, lastSignal: Int32
-    ) throws(ChildProcess.Problem) -> Child {
+    ) throws(SystemError) -> Child {
         // libcurl opens some files that would pass on.
         for file in Self.filesThatPassOn().subtracting(inherited) {
             _ = fcntl(file, F_SETFD, FD_CLOEXEC)
         }
         // With the lock, `noteEnds` cannot look for a child before it is known.
-        return try running.withLock { running throws(ChildProcess.Problem) in
-            do throws(ChildProcess.Problem) {
-                let id = try ChildProcess.start(
+        return try running.withLock { running throws(SystemError) in
+            do throws(SystemError) {
+                let id = try ChildProcess(
                     words, environment: environment.map { "\($0)=\($1)" }, streams: streams,
-                    in: .session)
+                    in: .session
+                ).id
                 tether?.note(group: id)
                 let child = Child(id: id)
                 running[id] = Entry(child: child, tether: tether, lastSignal: lastSignal)

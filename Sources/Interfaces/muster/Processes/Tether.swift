@@ -12,7 +12,7 @@ struct Tether {
     /// Its value is the node and the permit of the run that has ended, with a slash between them.
     static let variable = "MUSTER_UPGRADE_ENDED"
 
-    private let shell: pid_t
+    private let shell: ChildProcess
     private let socket: Int32
 
     private static let script = """
@@ -44,13 +44,12 @@ struct Tether {
         var ends: [Int32] = [0, 0]
         let kind = Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)
         guard socketpair(AF_UNIX, kind, 0, &ends) == 0 else { return nil }
-        let nothing = open("/dev/null", O_WRONLY | O_CLOEXEC)
-        defer { for file in [ends[0], nothing] { close(file) } }
+        defer { close(ends[0]) }
         let words = ["/bin/sh", "-c", Self.script, "sh", signal] + again
         // The caller works without the shell.
-        let started = try? ChildProcess.start(
+        let started = try? ChildProcess(
             words, environment: environment.map { "\($0)=\($1)" },
-            streams: (ends[0], nothing, nothing), in: .session)
+            streams: (.file(ends[0]), .nothing, .nothing), in: .session)
         guard let started else {
             close(ends[1])
             return nil
@@ -68,7 +67,7 @@ struct Tether {
     func release() {
         say("done")
         close(socket)
-        waitpid(shell, nil, 0)
+        shell.waitForEnd()
     }
 
     private func say(_ line: String) {

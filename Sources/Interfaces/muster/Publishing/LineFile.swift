@@ -6,8 +6,7 @@ import MusterRuntime
 import MusterViews
 import MusterWire
 
-/// Reads the lines of a file or of standard input as UTF-8, with any length and any encoding that
-/// editors use.
+/// Reads the lines of a file or of standard input as UTF-8, as `SavedText` converts them.
 ///
 /// A read may block forever, so it runs on its own queue and not on a thread of the cooperative
 /// pool. The buffer belongs to a single call of `read`.
@@ -62,6 +61,9 @@ final class LineFile: Sendable {
             let bytes = try await queue.answer { [self] () throws(CommandError) in try readChunk() }
             isOver = bytes.isEmpty
             let chunk = isOver ? text.end() : text.take(bytes)
+            if number == 0, rest.isEmpty, chunk.prefix(2).contains(0) {
+                throw CommandError(.failed, "\(name) has \(SavedText.zeroBytes)")
+            }
             var start = chunk.startIndex
             while let end = chunk[start...].firstIndex(of: UInt8(ascii: "\n")) {
                 number += 1

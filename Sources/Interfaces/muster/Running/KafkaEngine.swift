@@ -45,12 +45,8 @@ struct KafkaEngine: AgentEngine {
             throw CommandError.usage("--kafka-broker needs HOST:PORT, not \(given)")
         }
         self.data = data
-        var file: KafkaClientFile?
-        if let path = call.text("kafka-config") {
-            let content = SavedText.utf8(try call.context.read(path))
-            file = KafkaClientFile(content, path: path)
-        }
         do throws(LocalProblem) {
+            let file = try call.text("kafka-config").map(KafkaClientFile.init)
             security = try file?.security() ?? KafkaSecurity()
             found = try KraftDisk(in: data)
         } catch {

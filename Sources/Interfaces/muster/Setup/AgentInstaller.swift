@@ -73,15 +73,10 @@ struct AgentInstaller {
     }
 
     private func systemctl(_ verb: String, _ unit: String) async throws {
-        let process = try ChildProcess.start(
+        let process = try ChildProcess(
             ["/bin/systemctl", "--quiet", verb, unit + ".service"], environment: [],
-            streams: (STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO), in: .session)
-        let status = await BlockingThread.run {
-            var status: Int32 = -1
-            while waitpid(process, &status, 0) < 0, errno == EINTR {}
-            return status
-        }
-        guard status == 0 else {
+            streams: ChildProcess.ownStreams, in: .session)
+        guard await BlockingThread.run(process.waitForEnd) == .exited(0) else {
             throw CommandError(
                 .failed, "`systemctl \(verb) \(unit)` has failed",
                 advice: "read `journalctl -u \(unit)`, remove the cause, and run the command again")

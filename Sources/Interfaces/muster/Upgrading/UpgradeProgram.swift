@@ -44,15 +44,17 @@ final class UpgradeProgram: Sendable {
         tether: Tether?, watch: () async throws -> Void
     ) async throws {
         let process = try start(node, state, call)
-        running.store(process, ordering: .sequentiallyConsistent)
+        running.store(process.id, ordering: .sequentiallyConsistent)
         defer { running.store(0, ordering: .sequentiallyConsistent) }
-        tether?.note(group: process)
+        tether?.note(group: process.id)
         defer { tether?.note(group: nil) }
         let end = ContinuousClock.now + limit
         var watched = ContinuousClock.now
-        var status: Int32 = 0
-        var ended = waitpid(process, &status, WNOHANG)
-        while ended == 0 {
+        while true {
+            if let ending = process.endIfOver() {
+                if ending == .exited(0) { return }
+                throw ClusterUpgrade.Obstacle("\(path) \(ending)")
+            }
             do {
                 if .now >= end {
                     throw ClusterUpgrade.Obstacle(
@@ -64,33 +66,26 @@ final class UpgradeProgram: Sendable {
                 }
                 try await Task.sleep(for: .milliseconds(50))
             } catch {
-                kill(-process, SIGKILL)
-                waitpid(process, &status, 0)
+                process.signalGroup(SIGKILL)
+                process.waitForEnd()
                 throw error
             }
-            ended = waitpid(process, &status, WNOHANG)
         }
-        // If the parent of this process ignores SIGCHLD, the system keeps no exit code.
-        if ended < 0 { throw ClusterUpgrade.Obstacle("the exit code of \(path) is not known") }
-        // The low bits of the status contain the signal, and the bits above them the exit code.
-        let (signal, code) = (status & 0x7F, status >> 8 & 0xFF)
-        if signal != 0 { throw ClusterUpgrade.Obstacle("\(path) was stopped by signal \(signal)") }
-        if code != 0 { throw ClusterUpgrade.Obstacle("\(path) ended with exit code \(code)") }
     }
 
-    private func start(_ node: NodeID, _ state: ClusterState, _ call: Invocation) throws -> pid_t {
+    private func start(_ node: NodeID, _ state: ClusterState, _ call: Invocation) throws
+        -> ChildProcess
+    {
         var environment = call.context.environment
         environment["MUSTER_NODE"] = node.text
         environment["MUSTER_CLUSTER"] = state.id.text
         environment["MUSTER_ADDRESS"] = state.nodes[node]?.address ?? ""
-        let nothing = open("/dev/null", O_RDONLY | O_CLOEXEC)
-        defer { close(nothing) }
-        do throws(ChildProcess.Problem) {
+        do throws(SystemError) {
             // Standard output is reserved for the result of this command.
-            return try ChildProcess.start(
+            return try ChildProcess(
                 [path.contains("/") ? path : "./" + path],
                 environment: environment.map { "\($0)=\($1)" },
-                streams: (nothing, STDERR_FILENO, STDERR_FILENO), in: .group)
+                streams: ChildProcess.errorStreams, in: .group)
         } catch {
             throw ClusterUpgrade.Obstacle("\(path) could not be started: \(error.description)")
         }

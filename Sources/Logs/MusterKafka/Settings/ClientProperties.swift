@@ -46,6 +46,9 @@ package struct ClientProperties {
 
     private mutating func read(_ content: [UInt8]) throws(LogError) {
         let text = SavedText.utf8(content)
+        if text.contains(0) {
+            throw .badProperty(nil, reason: "\(path) has \(SavedText.zeroBytes)")
+        }
         var found = JavaProperties(text, hasEscapes: false).values
         if !Self.ofLibrdkafka.contains(where: found.keys.contains) {
             found = JavaProperties(text).values
@@ -53,7 +56,7 @@ package struct ClientProperties {
             found["sasl.jaas.config"] =
                 JavaProperties(text, isLatin: text == content)["sasl.jaas.config"]
         }
-        guard !text.contains(0), found.count <= Self.settingsMax else {
+        guard found.count <= Self.settingsMax else {
             throw .badProperty(
                 nil, reason: "\(path) is no text with at most \(Self.settingsMax) lines NAME=VALUE")
         }

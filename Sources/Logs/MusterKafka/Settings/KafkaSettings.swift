@@ -92,11 +92,9 @@ final class KafkaSettings: Sendable {
     private static func secret(in path: String, _ name: String, _ files: inout SettingFiles)
         throws(LogError) -> String
     {
-        let bytes = SavedText.utf8(try files.read(path, of: name))
-        if bytes.contains(0) {
-            throw .badProperty(name, reason: "\(path) must contain text without NUL")
+        guard var text = SavedText.string(try files.read(path, of: name)) else {
+            throw .badProperty(name, reason: "\(path) has \(SavedText.zeroBytes)")
         }
-        var text = String(decoding: bytes, as: UTF8.self)
         if text.hasSuffix("\r\n") || text.hasSuffix("\n") { text.removeLast() }
         if text.isEmpty { throw .badProperty(name, reason: "\(path) is empty") }
         return text

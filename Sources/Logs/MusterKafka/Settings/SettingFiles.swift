@@ -1,6 +1,7 @@
 import CLibrdkafka
 import Glibc
 import MusterLog
+import MusterRuntime
 
 /// Tells whether a file was changed or replaced.
 struct FileStamp: Equatable, Sendable {
@@ -44,13 +45,11 @@ package struct SettingFiles: Sendable {
     mutating func read(_ path: String, of property: String?) throws(LogError) -> [UInt8] {
         let stamp = FileStamp(path)
         if stamp.isRegular { stamps.append(stamp) }
-        let file = fopen(path, "re")
-        defer { if let file { fclose(file) } }
-        let bytes = [UInt8](unsafeUninitializedCapacity: Self.bytesMax + 1) { buffer, count in
-            count = file.map { fread(buffer.baseAddress, 1, buffer.count, $0) } ?? 0
-        }
-        guard let file, ferror(file) == 0 else {
-            throw .badProperty(property, reason: "\(path): \(String(cString: strerror(errno)))")
+        let bytes: [UInt8]
+        do {
+            bytes = try FileContent.read(path, upTo: Self.bytesMax + 1)
+        } catch {
+            throw .badProperty(property, reason: "\(path): \(error)")
         }
         guard bytes.count <= Self.bytesMax else {
             throw .badProperty(property, reason: "\(path) is larger than \(Self.bytesMax) bytes")

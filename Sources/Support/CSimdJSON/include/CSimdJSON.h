@@ -36,6 +36,19 @@ void csimdjson_parser_free(csimdjson_parser *_Nonnull parser);
 csimdjson_tape csimdjson_parse(
     csimdjson_parser *_Nonnull parser, const void *_Nonnull bytes, size_t count);
 
+/// What is wrong with a document.
+typedef struct {
+    /// A static text; NULL if the document is nested too deeply.
+    const char *_Nullable sentence;
+    /// The byte at which reading stopped; -1 if simdjson does not tell.
+    ptrdiff_t offset;
+} csimdjson_fault;
+
+/// Finds the fault of a document that `csimdjson_parse` has rejected.
+///
+/// `depth_max` is the number of objects and arrays that may be inside each other.
+csimdjson_fault csimdjson_find_fault(const void *_Nullable bytes, size_t count, size_t depth_max);
+
 /// Copies valid JSON without the white space between its tokens. Returns the number of bytes
 /// written.
 ///

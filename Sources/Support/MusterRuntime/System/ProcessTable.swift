@@ -87,17 +87,7 @@ package enum ProcessTable {
     /// Returns the bytes of a file in `/proc`; empty if the file does not exist or this user may
     /// not read it.
     package static func read(_ path: String) -> [UInt8] {
-        let file = open(path, O_RDONLY | O_CLOEXEC)
-        guard file >= 0 else { return [] }
-        defer { close(file) }
-        var bytes: [UInt8] = []
-        var chunk = [UInt8](repeating: 0, count: 16 * 1024)
-        while true {
-            let count = Glibc.read(file, &chunk, chunk.count)
-            if count < 0, errno == EINTR { continue }
-            if count <= 0 { break }
-            bytes += chunk[..<count]
-        }
-        return bytes
+        // A process may end at any time, and then has no files.
+        (try? FileContent.read(path, upTo: .max)) ?? []
     }
 }

@@ -1,7 +1,7 @@
-/// Converts a text file to UTF-8. Some editors save UTF-16.
+/// Converts a text file to UTF-8, without its byte order mark.
 ///
-/// UTF-16 is recognised by its byte order mark, or by the zero byte in every ASCII character. Other
-/// text is not changed; its reader reports errors.
+/// A file is UTF-16 if it begins with that mark, as Windows saves it. Other bytes are not changed; their
+/// reader reports errors.
 package struct SavedText {
     private enum Encoding {
         case utf8
@@ -19,6 +19,16 @@ package struct SavedText {
         var text = SavedText()
         return text.take(bytes) + text.end()
     }
+
+    /// The text of a whole file; nil if it has `zeroBytes`.
+    package static func string(_ bytes: [UInt8]) -> String? {
+        let text = utf8(bytes)
+        return text.contains(0) ? nil : String(decoding: text, as: UTF8.self)
+    }
+
+    /// What is wrong with such a file, and what helps.
+    package static let zeroBytes =
+        "a zero byte, as in binary data or in UTF-16 without a byte order mark; use UTF-8"
 
     /// Converts the next bytes of the file. An incomplete character is kept for the next call.
     package mutating func take(_ bytes: [UInt8]) -> [UInt8] {
@@ -70,9 +80,6 @@ package struct SavedText {
         if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { return (.utf8, 3) }
         if bytes.starts(with: [0xFF, 0xFE]) { return (.utf16(isBigEndian: false), 2) }
         if bytes.starts(with: [0xFE, 0xFF]) { return (.utf16(isBigEndian: true), 2) }
-        guard bytes.count >= 2 else { return (.utf8, 0) }
-        if bytes[1] == 0, bytes[0] != 0 { return (.utf16(isBigEndian: false), 0) }
-        if bytes[0] == 0, bytes[1] != 0 { return (.utf16(isBigEndian: true), 0) }
         return (.utf8, 0)
     }
 }

@@ -1,6 +1,5 @@
 internal import Glibc
 internal import MusterRuntime
-internal import Synchronization
 
 /// One run of a program: without a shell, in its own process group, with limits.
 ///
@@ -42,7 +41,7 @@ package struct HookRun: Sendable {
     }
 
     private struct State {
-        var process: pid_t
+        var process: ChildProcess
         var output: Int32
         var errors: Int32
         var toInput: Int32
@@ -59,21 +58,19 @@ package struct HookRun: Sendable {
     ///
     /// - Returns: how it ended, and the last part of its standard error.
     package func run() -> (end: End, said: String) {
-        // One at a time, so that the pipes of one program are not inherited by another one.
-        var (started, code) = Self.starting.withLock { _ in start() }
-        // Somebody is writing the program, or a process that just starts has inherited the file.
-        let busyLimit = now + timeMax
-        while code == ETXTBSY, now < busyLimit, !isAbandoned() {
-            _ = poll(nil, 0, 10)
-            (started, code) = Self.starting.withLock { _ in start() }
+        let process: ChildProcess
+        do {
+            process = try start()
+        } catch {
+            let notProgram =
+                "it is no program for this machine, and no script whose first line begins with #!"
+            return (.notStarted(error.code == ENOEXEC ? notProgram : error.description), "")
         }
-        guard var state = started else {
-            let reason =
-                code == ENOEXEC
-                ? "it is no program for this machine, and no script whose first line begins with #!"
-                : String(cString: strerror(code))
-            return (.notStarted(reason), "")
-        }
+        let (input, output, errors) = process.pipes
+        for end in [input, output, errors] { _ = fcntl(end, F_SETFL, O_NONBLOCK) }
+        var state = State(
+            process: process, output: output, errors: errors, toInput: input, limit: now + timeMax,
+            copyLimit: now + copyMax)
         defer {
             for end in [state.output, state.errors, state.toInput] where end >= 0 { close(end) }
         }
@@ -81,38 +78,18 @@ package struct HookRun: Sendable {
         return (end, String(decoding: state.said.suffix(2000), as: UTF8.self))
     }
 
-    private static let starting = Mutex(())
-
-    /// - Returns: the running program, or the system's error code.
-    private func start() -> (State?, code: Int32) {
-        // The reading and the writing ends for standard input, output and error.
-        var pipes: [[Int32]] = []
-        for _ in 0..<3 {
-            var ends: [Int32] = [-1, -1]
-            guard pipe(&ends) == 0 else {
-                let code = errno
-                for each in pipes.joined() { close(each) }
-                return (nil, code)
+    /// Waits while somebody is writing the program.
+    private func start() throws(SystemError) -> ChildProcess {
+        let limit = now + timeMax
+        while true {
+            do {
+                return try ChildProcess(
+                    [program] + arguments, environment: environment, streams: (.pipe, .pipe, .pipe),
+                    in: .group)
+            } catch {
+                guard error.code == ETXTBSY, now < limit, !isAbandoned() else { throw error }
+                _ = poll(nil, 0, 10)
             }
-            for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
-            pipes.append(ends)
-        }
-        let theirs = (pipes[0][0], pipes[1][1], pipes[2][1])
-        let ours = [pipes[0][1], pipes[1][0], pipes[2][0]]
-        defer { for end in [theirs.0, theirs.1, theirs.2] { close(end) } }
-        do throws(ChildProcess.Problem) {
-            // Its own process group, so that everything can be ended.
-            let process = try ChildProcess.start(
-                [program] + arguments, environment: environment, streams: theirs, in: .group)
-            for end in ours { _ = fcntl(end, F_SETFL, O_NONBLOCK) }
-            return (
-                State(
-                    process: process, output: ours[1], errors: ours[2], toInput: ours[0],
-                    limit: now + timeMax, copyLimit: now + copyMax), 0
-            )
-        } catch {
-            for end in ours { close(end) }
-            return (nil, error.code)
         }
     }
 
@@ -122,12 +99,11 @@ package struct HookRun: Sendable {
 
     private func follow(_ state: inout State) -> End {
         while true {
-            var status: Int32 = 0
-            if waitpid(state.process, &status, WNOHANG) == state.process {
+            if let end = state.process.endIfOver().flatMap(Self.end) {
                 // Output that was written before the end is still in the pipes.
                 drain(&state)
                 finishLine(&state)
-                return Self.end(status)
+                return end
             }
             if state.received > outputMax { return kill(&state, .flooded) }
             if isAbandoned() { return kill(&state, .abandoned) }
@@ -139,9 +115,13 @@ package struct HookRun: Sendable {
         }
     }
 
-    private static func end(_ status: Int32) -> End {
-        let signal = status & 0x7F
-        return signal == 0 ? .exited(status >> 8 & 0xFF) : .signalled(signal)
+    /// Nil if it is not known. The run then ends at its limit.
+    private static func end(_ end: ProcessEnd) -> End? {
+        switch end {
+        case .exited(let code): .exited(code)
+        case .signalled(let signal): .signalled(signal)
+        case .unknown: nil
+        }
     }
 
     /// Waits for output, space for input, or a time. The end of a process gives no signal here.
@@ -232,19 +212,16 @@ package struct HookRun: Sendable {
 
     /// Ends the whole group, first with SIGTERM, then with SIGKILL.
     private func kill(_ state: inout State, _ end: End) -> End {
-        Glibc.kill(-state.process, SIGTERM)
+        state.process.signalGroup(SIGTERM)
         let limit = now + grace
-        var status: Int32 = 0
-        while now < limit {
-            if waitpid(state.process, &status, WNOHANG) == state.process {
-                // Other processes of the group may ignore SIGTERM.
-                Glibc.kill(-state.process, SIGKILL)
-                return end
-            }
+        var isOver = false
+        while !isOver, now < limit {
             _ = poll(nil, 0, 10)
+            isOver = state.process.endIfOver() != nil
         }
-        Glibc.kill(-state.process, SIGKILL)
-        while waitpid(state.process, &status, 0) < 0, errno == EINTR {}
+        // Other processes of the group may ignore SIGTERM.
+        state.process.signalGroup(SIGKILL)
+        if !isOver { state.process.waitForEnd() }
         return end
     }
 }

@@ -7,13 +7,8 @@ enum HookScript {
     /// Why the script cannot be run, as a part of a sentence; nil if nothing is wrong with its
     /// first line, or if it is no script.
     static func fault(of path: String) -> String? {
-        let file = open(path, O_RDONLY | O_CLOEXEC)
-        guard file >= 0 else { return nil }
-        defer { close(file) }
-        // The system reads no more of the line either.
-        var bytes = [UInt8](repeating: 0, count: 256)
-        let count = read(file, &bytes, bytes.count)
-        return fault(of: Array(bytes.prefix(max(count, 0))), path)
+        // The system reads no more of the line either. If the file cannot be read, its own error says so.
+        (try? FileContent.read(path, upTo: 256)).flatMap { fault(of: $0, path) }
     }
 
     private static func fault(of bytes: [UInt8], _ path: String) -> String? {

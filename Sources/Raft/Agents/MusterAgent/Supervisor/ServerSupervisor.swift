@@ -110,10 +110,9 @@ package struct ServerSupervisor: Sendable {
 
     private mutating func waitAndReap() {
         poll(nil, 0, 100)
-        var status: Int32 = 0
-        while case let process = waitpid(-1, &status, WNOHANG), process > 0 {
-            server.noteEnd(of: process, status: status)
-            agent.noteEnd(of: process, status: status)
+        while let (process, end) = ChildProcess.nextEnd() {
+            server.noteEnd(of: process, end)
+            agent.noteEnd(of: process, end)
         }
     }
 

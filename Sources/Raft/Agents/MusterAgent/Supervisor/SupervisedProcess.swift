@@ -32,10 +32,10 @@ struct SupervisedProcess {
     mutating func start(_ launch: ServerSupervisor.Launch, ignoring ignored: Int32? = nil) {
         (started, told) = (.now, nil)
         do {
-            id = try ChildProcess.start(
+            id = try ChildProcess(
                 launch.words, environment: launch.environment.map { "\($0)=\($1)" },
-                streams: (STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO), in: .session,
-                ignoring: ignored)
+                streams: ChildProcess.ownStreams, in: .session, ignoring: ignored
+            ).id
             logger.notice("\(name) is started", ["process": .number(Int64(id ?? 0))])
         } catch {
             logger.error("\(name) cannot be started: \(launch.words[0]): \(error)")
@@ -75,10 +75,8 @@ struct SupervisedProcess {
     }
 
     /// Notes the end of a process, if it is this one.
-    mutating func noteEnd(of process: pid_t, status: Int32) {
-        guard process == id else { return }
-        let (signal, code) = (status & 0x7F, status >> 8 & 0xFF)
-        noteEnd(signal == 0 ? "has ended with exit code \(code)" : "has ended by signal \(signal)")
+    mutating func noteEnd(of process: pid_t, _ end: ProcessEnd) {
+        if process == id { noteEnd(end.description) }
     }
 
     /// The system tells only a parent of the end of a process.

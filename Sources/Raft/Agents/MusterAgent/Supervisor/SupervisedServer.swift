@@ -102,8 +102,8 @@ package struct SupervisedServer: Sendable {
         process.end(within: Self.stopLimit)
     }
 
-    mutating func noteEnd(of child: pid_t, status: Int32) {
-        process.noteEnd(of: child, status: status)
+    mutating func noteEnd(of child: pid_t, _ end: ProcessEnd) {
+        process.noteEnd(of: child, end)
     }
 
     private mutating func restart() {

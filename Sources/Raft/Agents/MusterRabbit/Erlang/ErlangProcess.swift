@@ -42,9 +42,8 @@ package final class ErlangProcess: Sendable {
     private let input: Mutex<Int32>
     private let output: Int32
     private let printing: Int32
-    private let process: pid_t
+    private let process: ChildProcess
 
-    private static let starting = Mutex(())
     private static let answerMax = 256 << 20
     /// The length of a reason. What follows are the frames of a stack.
     private static let reasonMax = 350
@@ -55,49 +54,18 @@ package final class ErlangProcess: Sendable {
 
     /// - Throws: why the program does not run.
     package init(_ words: [String], environment: [String]) throws(ErlangProblem) {
-        // One at a time, so that no other child inherits the pipes.
-        let result = Self.starting.withLock { _ in
-            Result { () throws(ErlangProblem) in
-                try Self.start(words, environment)
-            }
-        }
-        let (process, toIt, fromIt, printed) = try result.get()
-        self.process = process
-        input = Mutex(toIt)
-        output = fromIt
-        printing = printed
-        BlockingThread.start { self.read() }
-    }
-
-    private static func start(
-        _ words: [String], _ environment: [String]
-    ) throws(ErlangProblem) -> (pid_t, input: Int32, output: Int32, printing: Int32) {
-        let (toIt, fromIt, printed) = (pipe(), pipe(), pipe())
-        let own = [toIt.writing, fromIt.reading, printed.reading]
-        defer { for end in [toIt.reading, fromIt.writing, printed.writing] { close(end) } }
-        guard own.allSatisfy({ $0 >= 0 }) else {
-            for end in own { close(end) }
-            throw .unusable("\(words[0]) cannot be started: too many files are open")
-        }
-        // A child of the process may keep this pipe open after the end.
-        _ = fcntl(printed.reading, F_SETFL, O_NONBLOCK)
-        do throws(ChildProcess.Problem) {
-            let process = try ChildProcess.start(
-                shell + words, environment: environment,
-                streams: (toIt.reading, fromIt.writing, printed.writing), in: .session)
-            return (process, toIt.writing, fromIt.reading, printed.reading)
+        do {
+            process = try ChildProcess(
+                Self.shell + words, environment: environment, streams: (.pipe, .pipe, .pipe),
+                in: .session)
         } catch {
-            for end in own { close(end) }
             throw .unusable("\(words[0]) cannot be started: \(error)")
         }
-    }
-
-    /// Both ends are -1 if there are too many open files.
-    private static func pipe() -> (reading: Int32, writing: Int32) {
-        var ends: [Int32] = [-1, -1]
-        _ = Glibc.pipe(&ends)
-        for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
-        return (ends[0], ends[1])
+        input = Mutex(process.pipes.input)
+        (output, printing) = (process.pipes.output, process.pipes.errors)
+        // A child of the process may keep this pipe open after the end.
+        _ = fcntl(printing, F_SETFL, O_NONBLOCK)
+        BlockingThread.start { self.read() }
     }
 
     // MARK: Asking
@@ -238,10 +206,9 @@ package final class ErlangProcess: Sendable {
     /// Ends the process, and answers all requests that wait.
     private func finish() {
         // First, because a writer may be waiting for it with the lock.
-        kill(process, SIGKILL)
+        kill(process.id, SIGKILL)
         end()
-        var status: Int32 = 0
-        while waitpid(process, &status, 0) < 0, errno == EINTR {}
+        process.waitForEnd()
         _ = readPrinted()
         close(output)
         close(printing)

@@ -1,4 +1,4 @@
-internal import MusterModel
+package import MusterModel
 
 extension ClusterState {
     mutating func apply(_ event: MoveEvent) {

@@ -43,8 +43,6 @@ extension NodeState {
         case .held, .stopAllowed, .wentAway, .serverSeen, .permitChanged, .released, .holdEnded:
             applyToLegacyPermit(event, at: now)
             applyToHoldsAndPermits(event, at: now)
-            let isHeld = ordinaryHold != nil
-            permits?.countStops(after: event, at: now, isHeld: isHeld)
         case .drained: drained = drained ?? now
         case .syncChanged(_, let group, let status): sync[group] = status
         case .strayObserved(_, let stray):
