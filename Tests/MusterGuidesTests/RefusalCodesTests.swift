@@ -2,7 +2,7 @@ import Foundation
 import MusterModel
 import Testing
 
-/// The table of refusal codes in docs/reference/rules.md is generated from the reasons in
+/// The table of refusal codes in docs/raft/reference/rules.md is generated from the reasons in
 /// `MusterModel`. `MUSTER_REWRITE=1 swift test --filter RefusalCodesTests` updates it.
 @Suite struct RefusalCodesTests {
     private static let head = "| code | rule |\n|---|---|\n"
@@ -23,7 +23,7 @@ import Testing
 
     @Test func `the guide ends with the generated table`() throws {
         let guide = URL(filePath: #filePath)
-            .appending(path: "../../../docs/reference/rules.md").standardized
+            .appending(path: "../../../docs/raft/reference/rules.md").standardized
         let text = try String(contentsOf: guide, encoding: .utf8)
         let start = try #require(text.range(of: Self.head)).upperBound
         if ProcessInfo.processInfo.environment["MUSTER_REWRITE"] != nil {

@@ -1,4 +1,4 @@
-// Publishes the start, the heartbeats and the stop of a node with kafka-clients. docs/reference/protocol.md has its variables.
+// Publishes the start, the heartbeats and the stop of a node with kafka-clients. docs/raft/reference/protocol.md has its variables.
 import java.io.IOException;
 import java.nio.file.*;
 import java.time.Instant;

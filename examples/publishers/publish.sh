@@ -1,5 +1,5 @@
 #!/bin/sh
-# Publishes the start, the heartbeats and the stop of a node with kcat. docs/reference/protocol.md has its variables.
+# Publishes the start, the heartbeats and the stop of a node with kcat. docs/raft/reference/protocol.md has its variables.
 # shellcheck disable=SC2089,SC2090 # The quotes in the variables are those of JSON.
 id() { od -An -N16 -tx1 /dev/urandom | tr -d ' \n'; }
 mkdir -p "$DATA"

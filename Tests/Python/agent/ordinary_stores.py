@@ -47,7 +47,7 @@ class Engine:
         (folder / "password").write_text(PASSWORD + "\n")
         digest = base64.b64encode(hashlib.sha1(f"super:{PASSWORD}".encode()).digest()).decode()
         # The settings are those of "nats.md" or "zookeeper.md".
-        guide = (ROOT / f"docs/engines/{self.name}.md").read_text().replace(f"/etc/{self.name}/", f"{folder}/")
+        guide = (ROOT / f"docs/raft/engines/{self.name}.md").read_text().replace(f"/etc/{self.name}/", f"{folder}/")
         guide = guide.replace("DIGEST", digest).replace("PASSWORD", PASSWORD)
         self.common = re.search(r"```conf\n(.*?)```", guide, re.DOTALL)[1] + self.more
         (folder / "common.conf").write_text(self.common)

@@ -236,6 +236,6 @@ def test_the_commands_of_the_guide_print_what_is_shown(muster, kafka, tmp_path):
     with Terminal([], os.environ | {"PATH": f"{muster.parent}:{os.environ['PATH']}", "BROKERS": kafka, "TMPDIR": str(tmp_path)}) as terminal:
         terminal.type(f"cd {ROOT}")
         try:
-            Reader({"": terminal}).follow(Page(ROOT / "docs/guides/raft-store.md"))
+            Reader({"": terminal}).follow(Page(ROOT / "docs/raft/guides/raft-store.md"))
         finally:
             terminal.type("kill $(jobs -p); wait")

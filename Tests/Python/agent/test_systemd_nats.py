@@ -16,8 +16,8 @@ from agent import founder_units
 
 pytestmark = pytest.mark.step("nats-systemd", "nats")
 
-COMMON, SETTINGS = re.findall(r"```(?:conf|ini)\n(.*?)```", (ROOT / "docs/engines/nats.md").read_text(), re.DOTALL)
-COMMANDS = re.findall(r"`(\w+ = systemctl .*?)`", (ROOT / "docs/reference/hooks.md").read_text())
+COMMON, SETTINGS = re.findall(r"```(?:conf|ini)\n(.*?)```", (ROOT / "docs/raft/engines/nats.md").read_text(), re.DOTALL)
+COMMANDS = re.findall(r"`(\w+ = systemctl .*?)`", (ROOT / "docs/raft/reference/hooks.md").read_text())
 SERVER = "muster-server@var-lib-nats"
 
 

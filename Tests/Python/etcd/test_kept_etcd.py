@@ -23,7 +23,7 @@ pytestmark = pytest.mark.step("etcd-kept", "etcd")
 
 MUSTER = str(built.MUSTER)
 NAMES = ("e1", "e2", "e3")
-GUIDE = (ROOT / "docs/guides/maintenance.md").read_text()
+GUIDE = (ROOT / "docs/raft/guides/maintenance.md").read_text()
 SECRET = "0123456789abcdef"
 
 

@@ -1,4 +1,4 @@
-"""Follows docs/engines/etcd.md on machines with systemd that share no file, while a client writes and the manager fails.
+"""Follows docs/raft/engines/etcd.md on machines with systemd that share no file, while a client writes and the manager fails.
 
 It is skipped without root.
 """

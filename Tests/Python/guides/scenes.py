@@ -17,20 +17,20 @@ from guides.transcript import Page
 
 # The page and the heading of each task that has no page with its name. Without a heading, the task is the whole page.
 TASKS = {
-    "agents": ("reference/agent", "Start an agent by hand"),
+    "agents": ("raft/reference/agent", "Start an agent by hand"),
     "console": ("guides/operate", "Use the console and the API"),
-    "copies": ("guides/maintenance", "A node has started with an empty disk"),
-    "etcd-recovery": ("engines/etcd-reference", "Recover from a lost majority"),
-    "etcd-rejoin": ("engines/etcd-reference", "Let an old member join again"),
-    "existing-etcd": ("engines/etcd", ""),
+    "copies": ("raft/guides/maintenance", "A node has started with an empty disk"),
+    "etcd-recovery": ("raft/engines/etcd-reference", "Recover from a lost majority"),
+    "etcd-rejoin": ("raft/engines/etcd-reference", "Let an old member join again"),
+    "existing-etcd": ("raft/engines/etcd", ""),
     "managers": ("guides/kafka", "Run managers as services"),
     "operations": ("guides/operate", "Check a cluster, and make a change"),
-    "upgrading": ("guides/maintenance", "Restart and upgrade nodes"),
+    "upgrading": ("raft/guides/maintenance", "Restart and upgrade nodes"),
 }
 
 
 def guide(name: str) -> Page:
-    folder = "engines" if (ROOT / f"docs/engines/{name}.md").exists() else "guides"
+    folder = next((each for each in ("raft/engines", "raft/guides") if (ROOT / f"docs/{each}/{name}.md").exists()), "guides")
     page, task = TASKS.get(name, (f"{folder}/{name}", ""))
     return Page(ROOT / f"docs/{page}.md", task)
 

@@ -1,4 +1,4 @@
-"""Runs the commands of docs/engines/kubernetes.md as they are written, and compares their output."""
+"""Runs the commands of docs/raft/engines/kubernetes.md as they are written, and compares their output."""
 import pytest
 from guides.scenes import guide
 

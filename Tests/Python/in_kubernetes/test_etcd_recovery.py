@@ -1,4 +1,4 @@
-"""Follows docs/engines/kubernetes-reference.md after the loss of most volumes, and of all."""
+"""Follows docs/raft/engines/kubernetes-reference.md after the loss of most volumes, and of all."""
 import pytest
 from guides.scenes import guide
 

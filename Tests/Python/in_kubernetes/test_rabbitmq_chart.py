@@ -75,7 +75,7 @@ class RabbitTests(chart_case.ChartCase):
             for words in (["stop_app"], ["join_cluster", "rabbit@mq-server-0.mq-nodes.default"], ["start_app"]):
                 self.control(number, *words)
         self.control(0, "eval", QUEUE)
-        commands = re.findall(r"(?ms)^```sh\n(.*?)^```", (ROOT / "docs/engines/kubernetes-reference.md").read_text())[-1]
+        commands = re.findall(r"(?ms)^```sh\n(.*?)^```", (ROOT / "docs/raft/engines/kubernetes-reference.md").read_text())[-1]
         self.api.run(commands.replace("$IMAGE", "localhost/muster" + self.kafka_values()))
         self.until("all brokers have agents", lambda: self.is_settled("mq-server", 3))
         self.evict_three_at_once("mq-server")

@@ -1,4 +1,4 @@
-"""A node of a service without an agent. It follows docs/reference/protocol.md alone, and does nothing that the page does not ask for.
+"""A node of a service without an agent. It follows docs/raft/reference/protocol.md alone, and does nothing that the page does not ask for.
 
 Its Raft group is a toy: a locked file that all nodes share. Each node has a real data directory.
 With --mistake, the node breaks one rule of the page.

@@ -1,4 +1,4 @@
-"""A service that follows docs/reference/protocol.md alone can be managed, and `muster node` names its mistakes.
+"""A service that follows docs/raft/reference/protocol.md alone can be managed, and `muster node` names its mistakes.
 
 Usage: test_protocol.py MUSTER [TEST]
 MUSTER_TEST_KAFKA is the address of a broker.

@@ -1,4 +1,4 @@
-"""Runs the examples of docs/reference/protocol.md and the consumer of docs/guides/publish.md, with a real Kafka and a manager."""
+"""Runs the examples of docs/raft/reference/protocol.md and the consumer of docs/guides/publish.md, with a real Kafka and a manager."""
 import json
 import os
 import pathlib
@@ -18,8 +18,8 @@ from fixtures.built import MUSTER
 
 pytestmark = [pytest.mark.step("kafka-publishing", "kafka"), pytest.mark.kafka]
 
-GUIDE = pathlib.Path(__file__).resolve().parents[3] / "docs/reference/protocol.md"
-REACTING = GUIDE.parents[1] / "guides/publish.md"
+GUIDE = pathlib.Path(__file__).resolve().parents[3] / "docs/raft/reference/protocol.md"
+REACTING = GUIDE.parents[2] / "guides/publish.md"
 TIMEOUT = PATIENCE
 
 

@@ -114,6 +114,7 @@ class LinkTests(unittest.TestCase):
     def test_the_manual_leads_to_every_page(self):
         manual = (ROOT / "docs/README.md").read_text()
         pages = {str(page.relative_to(ROOT / "docs")) for page in (ROOT / "docs").glob("*/*.md")}
+        pages |= {str(page.relative_to(ROOT / "docs")) for page in (ROOT / "docs/raft").rglob("*.md")}
         self.assertEqual([page for page in pages if f"({page}" not in manual], [])
 
     def test_a_missing_file_or_heading_is_found(self):

@@ -273,7 +273,7 @@ class RulesTests(unittest.TestCase):
 class PagesTests(unittest.TestCase):
     """Pages that list the tests of each rule must name existing tests."""
 
-    table, rules = "docs/internals/verification.md", "docs/reference/rules.md"
+    table, rules = "docs/internals/verification.md", "docs/raft/reference/rules.md"
 
     def rows(self, page):
         """The cells of the page's tables, without titles and separators."""

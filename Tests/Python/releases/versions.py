@@ -63,7 +63,7 @@ SYSTEMS = [
         fetched(fetching.etcd, "3.5.30", "Debian sid", *ETCD),
     ], """\
 The agent also knows the functions of 3.6, which is not tried. Beside a later release, `muster status` says that the
-agent does not know it. A release that writes no `.snap` files cannot work: the agent [proves votes](engines/etcd-reference.md#a-listed-voter-has-no-vote) with them.
+agent does not know it. A release that writes no `.snap` files cannot work: the agent [proves votes](raft/engines/etcd-reference.md#a-listed-voter-has-no-vote) with them.
 
 Use 3.5.31, 3.6.12 or later if you can. In earlier releases, `member update` turns a learner into a voter in the member
 list, but not in Raft. Muster never does that. Since 3.5.30 and 3.6.11, a group of four or more can get a new member
@@ -100,7 +100,7 @@ The repair of a stream coordinator without a majority exists for 3.10 and 4.3.""
         fetched(fetching.nats, "2.10.27", "Debian 13", "nats-story:*come_and_go*", "nats-consumers"),
         fetched(fetching.nats, "2.15.1", "Debian sid", *NATS),
     ], """\
-Use 2.10.27 or later, because 2.9.10 can [lose a message](engines/nats-reference.md#replicas-with-different-messages).
+Use 2.10.27 or later, because 2.9.10 can [lose a message](raft/engines/nats-reference.md#replicas-with-different-messages).
 The lines between 2.10 and 2.15 are not tried. Nor are gateways and leaf nodes.
 
 The hooks log in with a user and a password, so they cannot work with an operator and JWTs, or with a system account that has only NKeys.

@@ -207,7 +207,7 @@ struct GroupWords {
 
     private var recoveryPage: String {
         group.text == "etcd"
-            ? "docs/engines/etcd-reference.md#recover-from-a-lost-majority"
+            ? "docs/raft/engines/etcd-reference.md#recover-from-a-lost-majority"
             : "docs/guides/operate.md#a-lost-majority"
     }
 

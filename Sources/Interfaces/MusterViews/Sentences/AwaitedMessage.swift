@@ -1,6 +1,6 @@
 internal import MusterModel
 
-/// Says which message Muster waits for, and from whom. docs/reference/protocol.md has the same in a table.
+/// Says which message Muster waits for, and from whom. docs/raft/reference/protocol.md has the same in a table.
 struct AwaitedMessage {
     /// Nil if the leaders are not known.
     let state: ClusterState?

@@ -2,7 +2,7 @@ internal import MusterCore
 internal import MusterModel
 internal import MusterState
 
-/// Compares what a node has published with what docs/reference/protocol.md asks for.
+/// Compares what a node has published with what docs/raft/reference/protocol.md asks for.
 struct PublisherReview {
     let node: NodeID
     let state: ClusterState

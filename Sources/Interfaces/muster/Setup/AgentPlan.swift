@@ -31,7 +31,7 @@ struct AgentPlan {
         for text in [node, folder] where !Self.isPlain(text) {
             throw CommandError.usage(
                 "\(text) has a character that a unit of systemd cannot take as it is",
-                advice: "set the agent up by hand: see docs/reference/agent.md#under-systemd")
+                advice: "set the agent up by hand: see docs/raft/reference/agent.md#under-systemd")
         }
         (self.node, self.account, self.folder, self.options) = (node, account, folder, options)
     }

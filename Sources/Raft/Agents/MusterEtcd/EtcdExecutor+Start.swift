@@ -6,7 +6,7 @@ internal import MusterModel
 
 extension EtcdExecutor {
     static let adviceWithoutHooks =
-        "install the hooks by repeating the set-up with --installation and --overwrite (docs/engines/etcd-reference.md#let-an-old-member-join-again), or give the agent --hooks"
+        "install the hooks by repeating the set-up with --installation and --overwrite (docs/raft/engines/etcd-reference.md#let-an-old-member-join-again), or give the agent --hooks"
 
     /// A member works without hooks, so their lack matters only once it leaves.
     static var warningWithoutHooks: NodeProblem {

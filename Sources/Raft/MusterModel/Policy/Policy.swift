@@ -1,7 +1,7 @@
 /// The membership policy of a cluster. Events contain the whole policy, so the journal shows the
 /// values behind each decision.
 ///
-/// docs/reference/rules.md describes the defaults.
+/// docs/raft/reference/rules.md describes the defaults.
 package struct Policy: Hashable, Sendable {
     /// Whether automation only reports a change, proposes it, or makes it.
     package enum Mode: String, CaseIterable, Hashable, Sendable {

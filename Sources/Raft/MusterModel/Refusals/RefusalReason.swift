@@ -65,7 +65,7 @@ protocol AnyRefusalReason: AnyObject, Sendable {
     func sentence(of refusal: Refusal) -> String
 }
 
-/// A rule of docs/reference/rules.md in one sentence.
+/// A rule of docs/raft/reference/rules.md in one sentence.
 package struct MembershipRule: Sendable {
     /// Its number in that page.
     package let number: String

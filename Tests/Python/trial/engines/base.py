@@ -36,7 +36,7 @@ class Group:
 
 def block_of_guide(guide: str, language: str) -> str:
     """The first block of that language, without the lines for TLS."""
-    text = re.search(rf"```{language}\n(.*?)```", (ROOT / f"docs/engines/{guide}.md").read_text(), re.DOTALL)[1]
+    text = re.search(rf"```{language}\n(.*?)```", (ROOT / f"docs/raft/engines/{guide}.md").read_text(), re.DOTALL)[1]
     return "".join(line for line in text.replace("PASSWORD", PASSWORD).splitlines(keepends=True) if not re.match(r"\s*(tls|ssl|serverCnxn)", line))
 
 
