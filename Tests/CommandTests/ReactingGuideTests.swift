@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// Runs the samples of docs/guides/publish.md that need no Kafka.
+/// Runs the samples of docs/guides/follow.md that need no Kafka.
 @Suite(.timeLimit(.minutes(30)))
 struct ReactingGuideTests {
     /// The first sample in this language, or the example that the guide links.
@@ -13,7 +13,7 @@ struct ReactingGuideTests {
             return try String(contentsOf: example, encoding: .utf8)
         }
         let guide = try String(
-            contentsOf: root.appending(path: "docs/guides/publish.md"), encoding: .utf8)
+            contentsOf: root.appending(path: "docs/guides/follow.md"), encoding: .utf8)
         let heading = try #require(guide.range(of: "\n## React in a program\n"))
         let section = guide[heading.upperBound...]
         let start = try #require(section.range(of: "\n```\(language)\n"))

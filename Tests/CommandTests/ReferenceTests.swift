@@ -12,15 +12,33 @@ struct ReferenceTests {
         #expect(Table.program.problems().isEmpty, "\(Table.program.problems())")
     }
 
-    @Test func `the page of commands is the output of muster reference`() async throws {
-        let file = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-            .deletingLastPathComponent().appending(path: "docs/reference/commands.md")
+    @Test(arguments: [
+        ("main", "docs/reference/commands.md"), ("appendix", "docs/raft/reference/commands.md"),
+    ])
+    func `a page of commands is the output of muster reference`(book: String, page: String)
+        async throws
+    {
+        let file = URL(filePath: #filePath).appending(path: "../../../" + page).standardized
         let written = try String(contentsOf: file, encoding: .utf8)
         try await Scene.with { scene in
-            let printed = try await scene.muster("reference").out
+            let printed = try await scene.muster("reference", "--book", book).out
             #expect(
                 printed == written,
-                "update the file: .build/debug/muster reference > docs/reference/commands.md")
+                "update the file: .build/debug/muster reference --book \(book) > \(page)")
+        }
+    }
+
+    @Test func `the two books have every command, option and example`() async throws {
+        try await Scene.with { scene in
+            let main = try await scene.muster("reference", "--book", "main").out
+            let appendix = try await scene.muster("reference", "--book", "appendix").out
+            let entries = (main + appendix).components(separatedBy: "\n##")
+            for (path, command) in Table.program.leaves {
+                let heading = "# `muster \(path.joined(separator: " "))`\n"
+                let text = entries.filter { $0.hasPrefix(heading) }.joined()
+                let wanted = command.options.map { "--" + $0.name } + command.examples.map(\.line)
+                #expect(!text.isEmpty && wanted.allSatisfy { text.contains($0) }, "\(path)")
+            }
         }
     }
 

@@ -2,13 +2,13 @@ import Foundation
 import MusterModel
 import Testing
 
-/// The table of refusal codes in docs/raft/reference/rules.md is generated from the reasons in
-/// `MusterModel`. `MUSTER_REWRITE=1 swift test --filter RefusalCodesTests` updates it.
+/// The tables of refusal codes on the two pages of rules are generated from the reasons in
+/// `MusterModel`. `MUSTER_REWRITE=1 swift test --filter RefusalCodesTests` updates them.
 @Suite struct RefusalCodesTests {
     private static let head = "| code | rule |\n|---|---|\n"
 
     /// One row for each rule, with the codes that name it.
-    private static var rows: String {
+    private static var rows: [(rule: String, line: String)] {
         var codesByRule: [String: [String]] = [:]
         for code in Refusal.Code.allCases {
             guard let rule = Refusal(code).rule else { continue }
@@ -17,20 +17,27 @@ import Testing
         return
             codesByRule
             .sorted { $0.key.compare($1.key, options: .numeric) == .orderedAscending }
-            .map { rule, codes in "| \(codes.joined(separator: ", ")) | \(rule) |\n" }
-            .joined()
+            .map { rule, codes in (rule, "| \(codes.joined(separator: ", ")) | \(rule) |\n") }
     }
 
-    @Test func `the guide ends with the generated table`() throws {
-        let guide = URL(filePath: #filePath)
-            .appending(path: "../../../docs/raft/reference/rules.md").standardized
-        let text = try String(contentsOf: guide, encoding: .utf8)
+    @Test func `each page ends with the codes of its rules`() throws {
+        let lines =
+            try check("docs/reference/rules.md") + check("docs/raft/reference/rules.md")
+        #expect(lines.sorted() == Self.rows.map(\.line).sorted())
+    }
+
+    /// Returns the rows for the rules that the page has.
+    private func check(_ page: String) throws -> [String] {
+        let file = URL(filePath: #filePath).appending(path: "../../../" + page).standardized
+        let text = try String(contentsOf: file, encoding: .utf8)
+        let lines = Self.rows.filter { text.contains("\n**\($0.rule) ") }.map(\.line)
         let start = try #require(text.range(of: Self.head)).upperBound
         if ProcessInfo.processInfo.environment["MUSTER_REWRITE"] != nil {
-            let updated = String(text[..<start]) + Self.rows
-            try updated.write(to: guide, atomically: true, encoding: .utf8)
+            let updated = String(text[..<start]) + lines.joined()
+            try updated.write(to: file, atomically: true, encoding: .utf8)
         } else {
-            #expect(String(text[start...]) == Self.rows, "MUSTER_REWRITE=1 updates the table")
+            #expect(String(text[start...]) == lines.joined(), "MUSTER_REWRITE=1 updates \(page)")
         }
+        return lines
     }
 }

@@ -20,7 +20,7 @@ struct SwiftClientGuideTests {
 
     @Test func `the program in the guide is the built example, and has at most ten lines`() throws {
         let shown = lines(
-            try text("docs/reference/swift.md"), from: "import MusterClient", upTo: "```")
+            try text("docs/raft/reference/swift.md"), from: "import MusterClient", upTo: "```")
         let words = [
             #""orders""#: "words[2]", #""kafka://broker:9092/muster""#: "words[1]",
             #""n1""#: "words[3]", #""/var/lib/orders""#: "words[4]",

@@ -5,6 +5,7 @@
 
 static const unsigned char page[] = {
 #embed "../../../docs/GLOSSARY.md" suffix(,)
+#embed "../../../docs/raft/GLOSSARY.md" suffix(,)
     0};
 
 const unsigned char *glossary_page(void) { return page; }

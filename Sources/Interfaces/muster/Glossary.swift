@@ -3,13 +3,13 @@ import MusterCommandLine
 import MusterFindings
 import MusterViews
 
-/// The terms for `muster help WORD`. They are the rows of the tables in `docs/GLOSSARY.md`, and the
-/// codes of findings.
+/// The terms for `muster help WORD`. They are the rows of the tables in `docs/GLOSSARY.md` and
+/// `docs/raft/GLOSSARY.md`, and the codes of findings.
 enum Glossary {
     static func terms() -> [Program.Term] {
         rows()
             + FindingCode.allCases.map {
-                Program.Term(words: [$0.rawValue], meaning: $0.guide.text, list: "findings")
+                Program.Term(words: [$0.rawValue], meaning: $0.helpText, list: "findings")
             }
     }
 

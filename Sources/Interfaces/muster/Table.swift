@@ -59,17 +59,13 @@ package enum Table {
                     BackupCommands.backup, BackupCommands.restore,
                     RebaseCommand.command,
                 ]),
-            .init(
-                "For Raft stores",
-                [
-                    CompanionProgram.demoCommand, AgentCheck.command, SetupCommands.command,
-                    ListCommands.groups, PlacementCommand.command, ListCommands.commands,
-                ] + RequestCommands.ofRaft + [UpgradeCommand.command]),
+            .init("For Raft stores", RaftAppendix.commands),
         ],
         mostUsed: [
             "manager", "run", "publish", "follow", "status", "nodes", "drain", "why", "members",
             "verify",
-        ], foreignCommands: ForeignCommands.all, glossary: Glossary.terms())
+        ], appendix: RaftAppendix.appendix, foreignCommands: ForeignCommands.all,
+        glossary: Glossary.terms())
 
     /// The commands that the HTTP API offers.
     package static let api: APICommands = .init(

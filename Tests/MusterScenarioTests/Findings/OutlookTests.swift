@@ -59,7 +59,7 @@ import Testing
             "cluster n1 n2 n3 groups g; policy join=listed; wait 10s; silence n3; wait 1m"
         ])
         let guide = URL(filePath: #filePath)
-            .appending(path: "../../../../docs/reference/findings.md").standardized
+            .appending(path: "../../../../docs/raft/reference/findings.md").standardized
         let text = try String(contentsOf: guide, encoding: .utf8)
         let finding = scene.findings[0]
         let sentences = finding.lines.dropFirst().map { $0.dropFirst("detail: ".count) }

@@ -1,4 +1,4 @@
-"""Runs the examples of docs/raft/reference/protocol.md and the consumer of docs/guides/publish.md, with a real Kafka and a manager."""
+"""Runs the examples of docs/raft/reference/protocol.md and the consumer of docs/guides/follow.md, with a real Kafka and a manager."""
 import json
 import os
 import pathlib
@@ -19,7 +19,7 @@ from fixtures.built import MUSTER
 pytestmark = [pytest.mark.step("kafka-publishing", "kafka"), pytest.mark.kafka]
 
 GUIDE = pathlib.Path(__file__).resolve().parents[3] / "docs/raft/reference/protocol.md"
-REACTING = GUIDE.parents[2] / "guides/publish.md"
+REACTING = GUIDE.parents[2] / "guides/follow.md"
 TIMEOUT = PATIENCE
 
 
@@ -32,7 +32,7 @@ class PublishingTests(unittest.TestCase):
 
     def snippet(self, language, file):
         if language != "python":
-            return GUIDE.parents[2] / "examples/publishers" / file
+            return GUIDE.parents[3] / "examples/publishers" / file
         (text,) = re.findall(rf"^```{language}\n(.*?)^```$", GUIDE.read_text(), re.MULTILINE | re.DOTALL)
         path = self.world.folder / file
         path.write_text(text)

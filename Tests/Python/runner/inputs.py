@@ -13,8 +13,8 @@ from fixtures.built import ROOT
 from runner.steps import Step
 
 READ_BY_FEW = re.compile(r"docs/.*|.*\.md|Tests/\w+Tests/.*|Tests/Python/\w+/.*\.py")
-# The program contains this page.
-GLOSSARY = "docs/GLOSSARY.md"
+# The program contains these pages.
+GLOSSARIES = ("docs/GLOSSARY.md", "docs/raft/GLOSSARY.md")
 IMPORT = re.compile(r"^ *from ([\w.]+) import (\([^)]*|.*)", re.MULTILINE)
 # A module that a test starts as a program.
 STARTED = re.compile(r'succeed_in_python\("([\w.]+)"')
@@ -27,7 +27,7 @@ def all_files() -> frozenset[str]:
 
 @functools.cache
 def common_files() -> frozenset[str]:
-    return frozenset(name for name in all_files() if name == GLOSSARY or not READ_BY_FEW.fullmatch(name))
+    return frozenset(name for name in all_files() if name in GLOSSARIES or not READ_BY_FEW.fullmatch(name))
 
 
 @functools.cache

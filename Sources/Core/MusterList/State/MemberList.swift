@@ -9,7 +9,7 @@ package import MusterValues
 /// ```
 ///
 /// `decide` returns the events that follow from an input, and changes nothing. `evolve` applies them, and
-/// cannot fail. Both use no clock and no randomness. Section 10 of docs/raft/reference/rules.md has the rules
+/// cannot fail. Both use no clock and no randomness. docs/reference/rules.md has the rules
 /// in words. Their invariants are:
 ///
 /// - A decision adds or removes at most one member, and announces that with the next version.

@@ -62,7 +62,7 @@ enum BuiltInCommands {
     private static let completion = Command(
         "completion", "print a completion script for a shell",
         discussion: """
-            The script completes commands, options, their values, and the names of nodes, groups \
+            The script completes commands, options, their values, and names such as those of nodes \
             and clusters.
             """,
         examples: [
@@ -95,9 +95,15 @@ enum BuiltInCommands {
     }
 
     private static let reference = Command(
-        "reference", "print the reference of all commands as Markdown"
+        "reference", "print the reference of all commands as Markdown",
+        options: [
+            CommandOption(
+                "book", value: "BOOK", .word(Book.allCases.map(\.rawValue)),
+                "print only the page of this book, without settings and results")
+        ]
     ) { call in
-        try call.context.writeOutput(ReferencePage(program: call.program).markdown())
+        let book = call.text("book").flatMap(Book.init(rawValue:))
+        try call.context.writeOutput(ReferencePage(program: call.program, book: book).markdown())
         return .ok
     }
 

@@ -22,7 +22,7 @@ package enum ExitCode: Int32, CaseIterable, Sendable {
         case .failed: "any other error"
         case .unhealthy: "a problem was found"
         case .unreachable: "the log cannot be reached, opened, read or written"
-        case .notFound: "no cluster, node, group or record with this name"
+        case .notFound: "no cluster, node, record or other item with this name"
         case .conflict: "refused, because the state of the cluster does not allow it or has changed"
         case .notPermitted: "no permission to use the file, log or topic"
         case .timedOut: "the time limit was exceeded; the operation may still succeed later"

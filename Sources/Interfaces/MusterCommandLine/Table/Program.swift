@@ -40,6 +40,9 @@ package struct Program: Sendable {
     package let sections: [Section]
     /// The names of the commands with which the help begins.
     package let mostUsed: [String]
+    /// Nil if the main book of the reference has everything.
+    var appendix: Appendix? { makeAppendix() }
+    private let makeAppendix: @Sendable () -> Appendix?
     /// The own command for a word of another program, or for two words with a space between them.
     package var foreignCommands: [String: String] { makeForeignCommands() }
     private let makeForeignCommands: @Sendable () -> [String: String]
@@ -54,6 +57,7 @@ package struct Program: Sendable {
         discussion: String = "",
         examples: [Command.Example] = [], options: [CommandOption] = [], sections: [Section],
         mostUsed: [String] = [],
+        appendix: @escaping @autoclosure @Sendable () -> Appendix? = nil,
         foreignCommands: @escaping @autoclosure @Sendable () -> [String: String] = [:],
         glossary: @escaping @autoclosure @Sendable () -> [Term] = []
     ) {
@@ -64,6 +68,7 @@ package struct Program: Sendable {
         self.discussion = discussion
         self.examples = examples
         self.mostUsed = mostUsed
+        makeAppendix = appendix
         makeForeignCommands = foreignCommands
         readGlossary = glossary
         self.options = options + StandardOptions.all

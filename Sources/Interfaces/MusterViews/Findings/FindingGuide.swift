@@ -1,7 +1,7 @@
 package import MusterFindings
 
-/// What a kind of finding means. `muster help CODE` and `docs/reference/findings.md` are made from
-/// these entries.
+/// What a kind of finding means. `muster help CODE` and the pages of findings are made from these
+/// entries, and from those of `FindingScope`.
 package struct FindingGuide: Sendable {
     package let meaning: String
     /// A sentence without a full stop, as `muster status` prints it.
@@ -34,14 +34,15 @@ extension FindingCode {
             FindingGuide(
                 meaning: "The disk of Muster's own log is full.",
                 risk: "nothing can be reported, requested or decided",
-                action: "Free space on that disk. Managers and agents then continue by themselves.")
+                action: "Free space on that disk. Muster's programs then continue by themselves.")
         case .kafkaFault:
             FindingGuide(
                 meaning:
                     "The brokers of Muster's own log do not serve it, for example because too few replicas are in sync.",
                 risk: "events, requests and decisions cannot be written",
                 action:
-                    "Remove the cause that the finding names. Managers and agents then continue by themselves."
+                    "Remove the cause that the finding names. Muster's programs then "
+                    + "continue by themselves."
             )
         case .noManager:
             FindingGuide(
@@ -160,8 +161,8 @@ extension FindingCode {
         case .duplicateNode:
             FindingGuide(
                 meaning:
-                    "Two processes or disks use the name of one node, for example after a machine "
-                    + "was cloned. In a list, the one that is still heard keeps the name.",
+                    "Two processes or disks use the name of one node, for example after a "
+                    + "machine was cloned.",
                 risk:
                     "two servers could vote under one name, so Muster does not count on this node",
                 action: "Stop the wrong agent and its server, and restart the right agent.")
@@ -182,8 +183,8 @@ extension FindingCode {
         case .lastCopyMissing:
             FindingGuide(
                 meaning:
-                    "A node has started with another disk, and its earlier disk has the only copy "
-                    + "of a queue or a stream. In a list, no member has the data.",
+                    "A node has started with another disk, and its earlier disk has the "
+                    + "only copy of a queue or a stream.",
                 risk:
                     "that data exists only on the earlier disk, so keep that disk; Muster waits for your decision",
                 action: "Mount the earlier disk if it still exists. Otherwise give the data up by "
@@ -213,8 +214,8 @@ extension FindingCode {
         case .nodesSilent:
             FindingGuide(
                 meaning:
-                    "The agents of at least half of the members are silent. The machines may be "
-                    + "down, or only cut off from Muster's log. In a list, more members are missing than up.",
+                    "The agents of at least half of the members are silent. The machines "
+                    + "may be down, or only cut off from Muster's log.",
                 risk: "Muster cannot see these nodes, and removes no node meanwhile",
                 action:
                     "Check the machines, and start their agents. If the agents run, their output "
@@ -423,7 +424,9 @@ extension FindingCode {
         case .listSuspended:
             FindingGuide(
                 meaning:
-                    "The members follow from events, but Muster cannot trust its list: the log was restored from a backup, or a member reports a Raft group.",
+                    "The members follow from events, but Muster cannot trust its list: "
+                    + "the log was restored from a backup, or a member has stated `groups` "
+                    + "in an event.",
                 risk: "the list of members does not change by itself",
                 action:
                     "Follow the steps in the finding. `muster adopt --cluster NAME` then confirms the list."

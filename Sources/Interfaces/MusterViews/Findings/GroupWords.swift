@@ -208,7 +208,7 @@ struct GroupWords {
     private var recoveryPage: String {
         group.text == "etcd"
             ? "docs/raft/engines/etcd-reference.md#recover-from-a-lost-majority"
-            : "docs/guides/operate.md#a-lost-majority"
+            : "docs/raft/guides/operate.md#a-lost-majority"
     }
 
     /// Of several running voters, Muster names none: without a leader it cannot tell which has the newest data.

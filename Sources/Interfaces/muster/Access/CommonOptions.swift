@@ -29,8 +29,8 @@ enum CommonOptions {
     /// For commands that report to a cluster, which may be new.
     static let reportedCluster = CommandOption(
         "cluster", "c", value: "CLUSTER", .listed(by: ["clusters"]),
-        "the name of the cluster; always required for `agent` and `publish`, for other commands if "
-            + "the log contains several",
+        "the name of the cluster; queries and requests need it only if the log contains "
+            + "several",
         isSetting: true)
     static let partitions = CommandOption(
         "partitions", value: "COUNT", .number(1...1024),

@@ -15,9 +15,8 @@ enum BacktestCommand {
         "backtest", "show which decisions another policy would have led to",
         discussion: """
             Repeats the decisions about the recorded inputs and heartbeats of a cluster, once with \
-            the recorded policy and once with the changes in FILE. The command prints the \
-            removals, promotions and freezes of both policies, and the lowest number of spare \
-            healthy voters. It also shows which removals were wrong, because the node returned \
+            the recorded policy and once with the changes in FILE. The command prints the removals \
+            of both policies. It also shows which removals were wrong, because the node returned \
             within --wrong-within.
 
             The recorded observations are the same for both policies. After the first difference, \
@@ -25,6 +24,9 @@ enum BacktestCommand {
             not what would have happened. Deleted heartbeats are inferred from the journal. \
             Deleted inputs without a decision are missing. The notes in the result say when this \
             applies.
+
+            In a Raft cluster, the command also prints the promotions and freezes, and the lowest \
+            number of spare healthy voters.
             """,
         examples: [
             .init("backtest --policy patient.yaml --from 7d", "test a policy with the last week"),

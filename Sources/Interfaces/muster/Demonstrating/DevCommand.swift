@@ -20,20 +20,21 @@ enum DevCommand {
     static let command = Command(
         "dev", "run a demonstration with a log, a manager and four small servers",
         discussion: """
-            Runs a demonstration of about 10 seconds, with real processes on this machine. Three web \
-            servers start under `muster run`, and a client sends requests along `muster follow`. A \
-            fourth server copies the data and joins. The first is killed, and removed after its \
-            delay. The commands `why` and `verify` follow. The command prints the main events that \
-            the nodes publish, and the decisions and commands of the manager. It fails if a step \
-            does not happen, if a request is lost, or if a replay differs from the manager's state.
+            Runs a demonstration of about 10 seconds, with real processes on this machine. Three \
+            web servers start under `muster run`, and a client sends requests along `muster \
+            follow`. A fourth server copies the data and joins. The first is killed, and removed \
+            after its delay. The commands `why` and `verify` follow. The command prints the main \
+            events that the nodes publish, and the decisions and commands of the manager. It fails \
+            if a step does not happen, if a request is lost, or if a replay differs from the \
+            manager's state.
 
             The first line contains the address of the web console, which shows the same data. The \
             log is a new file in a new folder, unless --log on the command line names another new \
             log: a file, or a prefix of topics on Kafka.
 
-            With --raft, simulated nodes form two Raft groups instead. A fourth node joins, one fails \
-            and is removed, and another one returns in time. With --replicas, they have eight groups, \
-            with replicas on some of the nodes.
+            In a Raft cluster, which --raft chooses, simulated nodes form two groups instead. A \
+            fourth node joins, one fails and is removed, and another one returns in time. With \
+            --replicas, they have eight groups, with replicas on some of the nodes.
             """,
         examples: [
             .init("dev", "run the demonstration"),

@@ -11,7 +11,12 @@ enum AtCommand {
     static let command = Command(
         "at", "show the state of a cluster at a point in the past",
         discussion: PastState.discussion
-            + " The past health of voters is not shown, because heartbeats are not stored.",
+            + """
+
+
+            In a Raft cluster, the past health of voters is not shown, because heartbeats are \
+            not stored.
+            """,
         examples: [
             .init("at 41", "show the state after decision 41"),
             .init("at 2026-03-01T14:03:00Z", "show the state at this time"),

@@ -12,26 +12,29 @@ import MusterViews
 
 enum WaitCommand {
     static let command = Command(
-        "wait", "wait until a node, group, change, request or cluster has a given state",
+        "wait", "wait until a node, change, request or cluster has a given state",
         discussion: """
-            The conditions are: node/NAME=joined if it has its role and has caught up in all its \
-            groups, =empty if it has no replica, or =WORD with a membership (known, joining, \
-            member, leaving, removing, removed) or a status (up, suspect, down); \
-            group/NAME=leader, or =healthy if all voters are healthy and no member is on its way \
-            into the group; change/NODE=ended if no \
-            change of the node is in progress (saga/NODE means the same); request/ID=answered or \
-            =ended; cluster/NAME=configured, =thawed, or =quiet if no \
-            change, move or removal is in progress or due; seq=NUMBER for a decision.
+            The conditions are: node/NAME=joined, or =WORD with a membership (known, joining, \
+            member, leaving, removing, removed) or a status (up, suspect, down); change/NODE=ended \
+            if no change of the node is in progress (saga/NODE means the same); \
+            request/ID=answered or =ended; cluster/NAME=configured, or =quiet if no change or \
+            removal is in progress or due; seq=NUMBER for a decision.
 
-            If there are several conditions, they must be met at the same time. A state \
-            counts even if the next decision ends it. Only quiet, and joined and healthy in a Raft \
-            cluster, are about the present. Clusters, nodes and groups need not exist yet. The command ends with exit code 8 at the time limit.
+            If there are several conditions, they must be met at the same time. A state counts \
+            even if the next decision ends it. Only quiet is about the present. Clusters and nodes \
+            need not exist yet. The command ends with exit code 8 at the time limit.
+
+            In a Raft cluster, a node has joined if it has its role and has caught up in all its \
+            groups, and quiet also waits for moves. Further conditions are: node/NAME=empty if it \
+            has no replica; group/NAME=leader, or =healthy if all voters are healthy and no member \
+            is on its way into the group; cluster/NAME=thawed. There, joined and healthy are about \
+            the present too. Groups need not exist yet.
             """,
         examples: [
             .init("wait --for node/n4=joined --timeout 5m", "wait until n4 has joined"),
             .init(
                 "wait --for node/n3=removed --for group/g1=healthy",
-                "wait until both conditions are met"),
+                "in a Raft cluster, wait until both conditions are met"),
             .init("wait --for change/n4=ended", "wait until the change of n4 has ended or failed"),
             .init("wait --for seq=41", "wait until decision 41 exists"),
         ],

@@ -11,10 +11,12 @@ enum WatchCommand {
     static let command = Command(
         "watch", "print membership changes when they happen",
         discussion: """
-            Prints one line for each change of a node's membership, status, groups or removal, of \
-            a group's leader or members, or of a cluster's freeze. In a list of members, it \
-            also reports a node's address, labels and readiness. The command runs until it is stopped. \
-            If it falls three seconds behind the log, it says so on standard error.
+            Prints one line for each change of a node's membership, status, removal, address, \
+            labels or readiness. The command runs until it is stopped. If it falls three seconds \
+            behind the log, it says so on standard error.
+
+            In a Raft cluster, it also reports a node's groups, a group's leader and members, and \
+            a freeze.
             """,
         examples: [
             .init("watch", "print the changes of all clusters"),

@@ -13,24 +13,26 @@ import MusterWire
 
 enum WhyCommand {
     static let command = Command(
-        "why", "explain the state of a node or group, or a decision, a command or a request",
+        "why", "explain the state of a node, or a decision, a command or a request",
         discussion: """
-            For a node or a group, the first line has the state and its cause. The story follows: what \
-            has led to that state, oldest first, with the numbers of the decisions. It begins when the \
-            node or group was last at rest. If `muster status` has a finding about it, the command \
-            ends with that finding and with what to do.
+            For a node, the first line has the state and its cause. The story follows: what has \
+            led to that state, oldest first, with the numbers of the decisions. It begins when the \
+            node was last at rest. If `muster status` has a finding about it, the command ends \
+            with that finding and with what to do.
 
-            For a group, one sentence explains each member, and each node that is to become one. For \
-            a protected group, such as a stream, the command tells who has given up its last copy.
+            In a Raft cluster, WHAT can also be a group, or group/NAME. One sentence then explains \
+            each member, and each node that is to become one. For a protected group, such as a \
+            stream, copies/NAME tells who has given up its last copy.
 
-            With --all, the command shows every decision in full: the fact or request that caused it, \
-            the evidence, the rule with the values of the policy at that time, the proof, the events, \
-            and the commands with their outcomes. For a decision or a command, it shows in that form \
-            the start of the change, the decision itself and the outcomes of its commands.
+            With --all, the command shows every decision in full: the fact or request that caused \
+            it, the evidence, the rule with the values of the policy at that time, the proof, the \
+            events, and the commands with their outcomes. For a decision or a command, it shows in \
+            that form the start of the change, the decision itself and the outcomes of its \
+            commands.
             """,
         examples: [
             .init("why n3", "explain the state of n3"),
-            .init("why g1 --all", "show all decisions about g1"),
+            .init("why g1 --all", "in a Raft cluster, show all decisions about the group g1"),
             .init("why n3 --file journal-0.txt", "read an exported copy of the journal"),
             .init("why 41", "explain decision 41 and its consequences"),
             .init("why 41:0", "explain the first command of decision 41"),
@@ -263,8 +265,8 @@ enum WhySubject {
 
     static let argument = CommandArgument(
         "WHAT", .listed(by: ["nodes"]),
-        "a node, a group, the number of a decision, or the id of a command or request; node/NAME, "
-            + "group/NAME and, for a protected group, copies/NAME are unambiguous")
+        "a node, the number of a decision, or the id of a command or request; node/NAME "
+            + "is unambiguous")
 
     /// An unknown name counts as the name of a node, because the refusal of a request about an
     /// unknown node explains the problem.

@@ -14,10 +14,11 @@ enum MembersCommand {
             options, these are the periods of the present members. With --since or --until, they \
             are all periods that overlap that time, also of nodes that Muster has forgotten.
 
-            In a Raft cluster, a node is a member while a group has it as a voter or a learner. \
-            Where Muster keeps a list of members or places replicas, the role is `member`. The \
-            command reads the whole journal. It ends with exit code 3 if a cluster cannot be \
+            The command reads the whole journal. It ends with exit code 3 if a cluster cannot be \
             read to its end. The command `nodes` is quicker, and shows who is up.
+
+            In a Raft cluster, a node is a member while a group has it as a voter or a learner. \
+            Where Muster places replicas, the role is `member`, as in a list.
             """,
         examples: [
             .init("members", "list the present members"),

@@ -132,8 +132,9 @@ extension PublishCommands {
     }
 
     private static let synced = fact(
-        "synced", "report that a node has a group's data up to an entry",
+        "synced", "report that a node has copied the data",
         example: ("--group g1 --index 100", "report that n1 has g1 up to entry 100"),
+        listExample: "report that n1 has the data",
         options: [
             group,
             CommandOption(
@@ -148,8 +149,9 @@ extension PublishCommands {
     }
 
     private static let syncFailed = fact(
-        "sync-failed", "report that the copy of a group's data has failed",
+        "sync-failed", "report that the copy of the data has failed",
         example: ("--group g1 -m \"disk full\"", "report that the disk is full"),
+        listExample: "report that the copy to n1 has failed",
         options: [
             group, reason,
             CommandOption(flag: "retryable", summary: "the same copy may succeed later"),

@@ -12,11 +12,17 @@ extension PublishCommands {
     private static let up = fact(
         "node-up", "report that a process of a node has started",
         discussion:
-            "The first node decides the kind of its cluster. Without an option of Raft, such as --group-on, it founds a list of members.",
+            """
+            The first node founds a list of members.
+
+            In a Raft cluster, the first node needs an option such as --group-on, unless the \
+            policy has --membership raft.
+            """,
         example: ("--group-on id=g1", "report that n1 has started with one group"),
+        listExample: "report that n1 has started",
         options: [
             boot, role,
-            CommandOption(flag: "blank", summary: "the disk contains no data of any group"),
+            CommandOption(flag: "blank", summary: "the disk contains no data"),
             CommandOption(
                 flag: "has-data",
                 summary: "the disk contains data, which no copy may overwrite without a request"),
@@ -202,7 +208,8 @@ extension PublishCommands {
         options: [
             boot,
             CommandOption(
-                "copy", value: "FIELDS", .text, "a copy in progress: group=NAME,bytes=N,of=N",
+                "copy", value: "FIELDS", .text,
+                "a copy in progress: group=NAME,bytes=N,of=N; in a list, NAME is data",
                 repeats: true),
         ] + ListFields.ofProcess, short: MessageForms.heartbeat
     ) { call in

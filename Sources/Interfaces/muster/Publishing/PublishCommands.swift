@@ -22,19 +22,24 @@ enum PublishCommands {
     /// - Parameters:
     ///   - isObserved: whether the sender is an observer, which does not know the node's disk.
     ///   - example: without the options that name the node.
+    ///   - listExample: the summary of a further example, which has only the options that name the node.
     ///   - short: the message for a cluster whose members follow from events; nil if it has only one form.
     static func fact(
         _ name: String, _ summary: String, isObserved: Bool = false, discussion: String = "",
-        example: (options: String, summary: String), options: [CommandOption] = [],
+        example: (options: String, summary: String), listExample: String? = nil,
+        options: [CommandOption] = [],
         short: Content? = nil, _ content: @escaping Content
     ) -> Command {
+        let shortest = "publish \(name) --cluster orders --node n1"
         let words = [
-            "publish \(name) --cluster orders --node n1",
+            shortest,
             isObserved ? "" : "--store 0123456789abcdef0123456789abcdef", example.options,
         ]
         let line = words.filter { !$0.isEmpty }.joined(separator: " ")
+        let further = listExample.map { [Command.Example(shortest, $0)] } ?? []
         return Command(
-            name, summary, discussion: discussion, examples: [.init(line, example.summary)],
+            name, summary, discussion: discussion,
+            examples: [Command.Example(line, example.summary)] + further,
             options: (isObserved ? [node] : identity) + options + event,
             exitCodes: [.notPermitted], result: .page(PublishedMessage.self, name: "id")
         ) { call in try await publish(call, MessageForms(call, full: content, short: short)) }

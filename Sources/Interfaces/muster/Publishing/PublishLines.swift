@@ -16,9 +16,10 @@ enum PublishLines {
             line, so an invalid line prevents all others. Lines from a pipe are checked and \
             published one by one, up to the first invalid line.
 
-            The command ignores empty lines. It also reads text in UTF-16. It publishes events of \
-            the type muster.groupObserved.v1 to the topic events, or with --soft to the topic \
-            heartbeats.
+            The command ignores empty lines. It also reads text in UTF-16.
+
+            In a Raft cluster, it publishes events of the type muster.groupObserved.v1 to the \
+            topic events, or with --soft to the topic heartbeats.
             """,
         examples: [
             .init("publish lines facts.jsonl", "publish all lines of a file"),

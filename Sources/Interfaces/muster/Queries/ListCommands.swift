@@ -26,16 +26,17 @@ enum ListCommands {
     static let nodes = Command(
         "nodes", "list the nodes of a cluster",
         discussion: """
-            The membership is what the groups of the node have confirmed, not what is planned. The \
-            status depends on the heartbeats of the node's agent. A star marks the groups that the \
-            node leads.
-
             In a list of members, READY says whether the node may get traffic, or else why not. A \
             node that is watched by nobody sends no heartbeats, so only an event makes it down.
 
-            FINDING is the code of the worst finding of `muster status` whose cause lies on the node. \
-            While the journal records nothing unusual about any node, the command reads no reports of \
-            agents and shows no findings, unless --lag is given.
+            FINDING is the code of the worst finding of `muster status` whose cause lies on the \
+            node.
+
+            In a Raft cluster, the membership is what the groups of the node have confirmed, not \
+            what is planned. The status depends on the heartbeats of the node's agent. A star \
+            marks the groups that the node leads. While the journal records nothing unusual about \
+            any node, the command reads no reports of agents and shows no findings, unless --lag \
+            is given.
             """,
         examples: [
             .init("nodes", "list all nodes"),
@@ -110,10 +111,12 @@ enum ListCommands {
     static let removals = Command(
         "removals", "list the pending removals of nodes, with deadlines and obstacles",
         discussion: """
-            A silent member is removed at its deadline if no leader of its groups had contact with \
-            it during the whole delay, fewer than half of the members are silent, and a majority \
-            is healthy before and after the removal. `cancel` cancels a removal, and `extend` \
-            postpones it.
+            A member that stays down is removed at its deadline, unless most members are missing \
+            or its data is needed. `cancel` cancels a removal, and `extend` postpones it.
+
+            In a Raft cluster, a silent member is removed at its deadline if no leader of its \
+            groups had contact with it during the whole delay, fewer than half of the members are \
+            silent, and a majority is healthy before and after the removal.
             """,
         examples: [
             .init("removals", "list the deadlines"),

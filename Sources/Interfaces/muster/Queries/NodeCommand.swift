@@ -11,9 +11,12 @@ enum NodeCommand {
     static let command = Command(
         "node", "show the details of a node",
         discussion: """
-            Shows the identity of the node, its role and lag in each group, copies in progress, \
-            the current step of its change, its pending removal and its last \(eventsMax) events. \
-            If its messages get something wrong or leave it out, the command names that too.
+            Shows the identity of the node, copies in progress, its pending removal and its last \
+            \(eventsMax) events. If its messages get something wrong or leave it out, the command \
+            names that too.
+
+            In a Raft cluster, it also shows the node's role and lag in each group, and the \
+            current step of its change.
             """,
         examples: [.init("node n1", "show the details of n1")],
         arguments: [CommonOptions.node], options: [CommonOptions.cluster],

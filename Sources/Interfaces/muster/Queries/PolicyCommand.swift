@@ -8,9 +8,10 @@ enum PolicyCommand {
     static let command = Command(
         "policy", "show the policy of a cluster",
         discussion: """
-            With -o yaml, the output is a file that `configure --file` and `backtest --policy` \
-            can read. If a cluster has no policy, the command shows the default values, which the \
-            first `configure` uses. The table of a list of members leaves out the settings of Raft.
+            With -o yaml, the output is a file that `configure --file` and `backtest --policy` can \
+            read. If a cluster has no policy, the command shows the default values, which the \
+            first `configure` uses. The table of a list of members has only the settings that \
+            apply to it.
             """,
         examples: [
             .init("policy", "show all settings"),

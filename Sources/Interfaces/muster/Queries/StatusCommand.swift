@@ -16,15 +16,18 @@ enum StatusCommand {
     static let command = Command(
         "status", "show the health of the clusters and their problems",
         discussion: """
-            Lists the clusters, and one finding for each cause: its effects, what is at risk, and what to \
-            do. `muster help CODE` explains the code of a finding. The command always reads the current \
-            log. It ends with exit code 3 if there is a problem, so scripts can use it as a check.
+            Lists the clusters, and one finding for each cause: its effects, what is at risk, and \
+            what to do. `muster help CODE` explains the code of a finding. The command always \
+            reads the current log. It ends with exit code 3 if there is a problem, so scripts can \
+            use it as a check.
 
-            The health of a cluster is lost (a group has no majority, or a list no ready member), \
-            unknown (nobody is heard who \
-            could tell whether a group works), frozen (half of the members are silent, or the \
-            manager may be cut off, so no node is removed), troubled (there is another problem), \
-            degraded (a group has fewer voters than before, or than the policy requires) or well.
+            The health of a list is lost (it has no ready member), troubled (there is another \
+            problem) or well.
+
+            In a Raft cluster, the health is lost (a group has no majority), unknown (nobody is \
+            heard who could tell whether a group works), frozen (half of the members are silent, \
+            or the manager may be cut off, so no node is removed), troubled, degraded (a group has \
+            fewer voters than before, or than the policy requires) or well.
             """,
         examples: [
             .init("status", "show all clusters"),

@@ -9,8 +9,8 @@ enum PolicyOptions {
 
     private static let automation = CommandOption(
         "automation", value: "MODE", .word(Policy.Mode.allCases.map(\.rawValue)),
-        "the mode of all kinds of automation; --join, --promotion, --removal, --replacement and "
-            + "--placement make exceptions")
+        "the mode of all kinds of automation; the option of one kind, such as --removal, "
+            + "makes an exception")
 
     private static let ofMembers: [CommandOption] = Policy.members.flatMap {
         member -> [CommandOption] in

@@ -10,17 +10,19 @@ extension RequestCommands {
     static let hold = command(
         "hold", "protect a node from automatic changes during maintenance",
         discussion: """
-            A held node is not promoted or removed, does not become leader, and does not count as \
-            healthy in proofs about other nodes. Muster refuses a hold if a group would have no \
-            majority of other healthy voters. A hold ends automatically. Requests to change a held \
-            node need --held.
+            Automation leaves a held node alone, so it is not removed while it is down. A hold \
+            ends automatically. Requests to change a held node need --held.
 
-            A hold with --name ends only by that name, its id or its time. To stop a node, ask for a \
-            `permit` instead.
+            A hold with --name ends only by that name, its id or its time.
+
+            In a Raft cluster, a held node is not promoted, does not become leader, and does not \
+            count as healthy in proofs about other nodes. Muster refuses a hold if a group would \
+            have no majority of other healthy voters. To stop a node, ask for a `permit` instead.
             """,
         examples: [
             .init("hold n3 --name new-disk --for 30m", "protect n3 for half an hour"),
-            .init("hold n3 --dry-run", "check whether the groups work without n3"),
+            .init(
+                "hold n3 --dry-run", "in a Raft cluster, check whether the groups work without n3"),
         ],
         options: [
             RequestOptions.name, lasting, RequestOptions.protected, RequestOptions.riskGroup,
@@ -80,14 +82,17 @@ extension RequestCommands {
     }
 
     static let release = command(
-        "release", "end the hold, the permits or the drain of a node",
+        "release", "end the hold, the drain or another claim of a node",
         discussion: """
-            With --name, this ends your claims of that name at once. --claim ends anybody's claim. Muster \
-            then lets other nodes stop, so make sure that nobody is still going to stop this one.
+            With --name, this ends your claims of that name at once. --claim ends anybody's claim, \
+            so make sure that the work is over.
 
-            Without either, it ends only your own hold without a name, and never a permit. If you \
-            have none, it lists the claims with their ids. In a list of members, a drain ends like such a \
-            hold. In a Raft cluster, a drain has no owner, and ends too.
+            Without either, it ends only your own hold without a name. If you have none, it lists \
+            the claims with their ids. In a list of members, a drain ends like such a hold.
+
+            In a Raft cluster, a drain has no owner, and ends too. A permit ends only by its name \
+            or its id. Muster then lets other nodes stop, so make sure that nobody is still going \
+            to stop this one.
             """,
         examples: [
             .init("release n3 --name ticket-4711", "give that work up"),

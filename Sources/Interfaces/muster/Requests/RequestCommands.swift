@@ -21,14 +21,17 @@ enum RequestCommands {
     private static let configure = command(
         "configure", "set the policy of a cluster",
         discussion: """
-            Without a policy, Muster only records facts about a cluster and issues no commands. \
-            The first `configure` creates the policy. It uses default values for all settings that \
-            are not given. Later calls change only the given settings.
+            A list of members works without a policy. The first `configure` creates the policy. It \
+            uses default values for all settings that are not given. Later calls change only the \
+            given settings.
 
-            Muster removes a silent node only if its agent sends no heartbeats and its leaders \
-            have not reached its server for the whole --removal-delay. A change of that delay \
-            starts all running delays again. A delay below 60 s is refused unless the managers \
-            run with --allow-short-removal-delay.
+            A change of --removal-delay starts all running delays again. A delay below 60 s is \
+            refused unless the managers run with --allow-short-removal-delay.
+
+            In a Raft cluster, Muster only records facts until there is a policy, and issues no \
+            commands. It removes a silent node only if its agent sends no heartbeats and its \
+            leaders have not reached its server for the whole --removal-delay. --automation also \
+            sets the modes of --promotion and --placement.
             """,
         examples: [
             .init(
@@ -59,11 +62,14 @@ enum RequestCommands {
     private static let add = command(
         "add", "add nodes to the cluster",
         discussion: """
-            The node must be up. It becomes a learner of each group and copies the data. A voter \
-            is promoted when it has caught up and the quorum allows the promotion.
+            The node must be up. In a list with data, it gets a copy first, which may overwrite \
+            its own data.
+
+            In a Raft cluster, the node becomes a learner of each group and copies the data. A \
+            voter is promoted when it has caught up and the quorum allows the promotion.
             """,
         examples: [
-            .init("add n4 --reason growth", "add n4 as a voter of all groups"),
+            .init("add n4 --reason growth", "add n4"),
             .init("add n4 n5 --reason growth", "add two nodes"),
             .init("add n4 --role replica --group g1", "add n4 as a learner of one group"),
         ],
@@ -100,7 +106,7 @@ enum RequestCommands {
     private static let remove = command(
         "remove", "remove nodes from the cluster",
         examples: [
-            .init("remove n3 --dry-run", "show the proof and change nothing"),
+            .init("remove n3 --dry-run", "show the decision and change nothing"),
             .init("remove n3 --reason \"broken disk\"", "remove n3 and wait for the outcome"),
         ],
         options: RequestOptions.ofLeaving
@@ -109,24 +115,24 @@ enum RequestCommands {
     private static let replace = command(
         "replace", "replace a member by another node",
         discussion: """
-            The new node first copies the data and catches up. Then, in one group after another, \
-            the old member is removed and the new one is promoted. Without --with, Muster uses a \
-            replica of the same groups, or else a voter that waits to join. A node that has \
-            returned with an empty disk is replaced by itself.
-
             In a list of members, --with is required. The new node joins, and the old member is \
             removed as soon as the new one has the data. If the join fails, the old member stays. \
             With its own name, a member gives up its data and copies it again.
+
+            In a Raft cluster, the new node first copies the data and catches up. Then, in one \
+            group after another, the old member is removed and the new one is promoted. Without \
+            --with, Muster uses a replica of the same groups, or else a voter that waits to join. \
+            A node that has returned with an empty disk is replaced by itself.
             """,
         examples: [
             .init("replace n3 --with n4 --reason \"old machine\"", "replace n3 by n4"),
-            .init("replace n3 --dry-run", "show the new node and the proof"),
+            .init("replace n3 --dry-run", "in a Raft cluster, show the new node and the proof"),
         ],
         arguments: [CommonOptions.node],
         options: [
             CommandOption(
                 "with", value: "NODE", .listed(by: ["nodes"]),
-                "the new node; default: a suitable node")
+                "the new node")
         ] + RequestOptions.ofLeaving + [RequestOptions.settings]
     ) { call in
         [
@@ -175,10 +181,10 @@ enum RequestCommands {
 
     private static let cancel = command(
         "cancel",
-        "cancel the pending removal or the current change of a node, or the move of a group",
+        "cancel the pending removal or the current change of a node",
         discussion: """
-            After the move of a group was cancelled, Muster begins no other one there for \
-            `backoff-max`, and prefers other targets for `stall-retry`.
+            In a Raft cluster, --group cancels the move of a group. Muster then begins no other \
+            one there for `backoff-max`, and prefers other targets for `stall-retry`.
             """,
         examples: [
             .init("cancel n3 --reason \"it comes back\"", "cancel the removal of n3"),
@@ -204,7 +210,8 @@ enum RequestCommands {
     }
 
     private static let extend = command(
-        "extend", "postpone the pending removal of a node, or the end of a --permit",
+        "extend", "postpone the pending removal of a node",
+        discussion: "In a Raft cluster, --permit postpones the end of that permit instead.",
         examples: [.init("extend n3 --by 30m", "postpone the removal of n3 by half an hour")],
         options: [
             CommandOption(
@@ -230,18 +237,19 @@ enum RequestCommands {
     // MARK: Automation
 
     private static let drain = command(
-        "drain", "take a node out of traffic or move its replicas away, and keep it in the cluster",
+        "drain", "take a node out of traffic, and keep it in the cluster",
         discussion: """
             In a list of members, the node is not ready until `release`. The drain has your name \
             and your --reason. It does not expire, and it outlasts a leave and a return.
 
-            A Raft cluster needs a number of replicas (`configure --replicas 3`). The node \
-            gets no new replicas until `release`. The command waits until the node has no \
-            replica. `placement` shows all moves.
+            In a Raft cluster, a drain moves the node's replicas away. That needs a number of \
+            replicas (`configure --replicas 3`). The node gets no new replicas until `release`. \
+            The command waits until the node has no replica. `placement` shows all moves.
             """,
         examples: [
-            .init("drain n3 --dry-run", "check whether the other nodes are enough"),
-            .init("drain n3 --reason upgrade", "take n3 out of traffic, or empty it"),
+            .init(
+                "drain n3 --dry-run", "in a Raft cluster, check whether the other nodes are enough"),
+            .init("drain n3 --reason upgrade", "take n3 out of traffic"),
         ],
         options: [
             CommandOption(
@@ -306,28 +314,30 @@ enum RequestCommands {
     }
 
     private static let adopt = command(
-        "adopt", "accept the current group sizes as the target sizes",
+        "adopt", "accept the present members, or the data of a node",
         discussion: """
-            Sets the target size of every group to its current number of voters. With \
-            --identity-of, the cluster also takes its identity from that node's data, for instance \
-            after a restored backup. If the node's server leads a separate group with a known name, \
-            that group takes the place of the known one. If a group has no majority because \
-            the node has lost entries, the node counts again once it has caught up.
+            If the members follow from events, the command confirms their list after a restore. \
+            With --identity-of, it makes that node a member with the data that it has.
 
-            If the members follow from events, the command confirms their list after a restore. With \
-            --identity-of, it makes that node a member with the data that it has.
+            In a Raft cluster, it sets the target size of every group to its current number of \
+            voters. With --identity-of, the cluster also takes its identity from that node's data, \
+            for instance after a restored backup. If the node's server leads a separate group with \
+            a known name, that group takes the place of the known one. If a group has no majority \
+            because the node has lost entries, the node counts again once it has caught up.
             """,
         examples: [
-            .init("adopt --reason \"shrunk by hand\"", "accept the current sizes of the groups"),
+            .init(
+                "adopt --reason \"shrunk by hand\"",
+                "in a Raft cluster, accept the current sizes of the groups"),
             .init(
                 "adopt --identity-of n1 --reason restored",
-                "also accept the identity of n1's data"),
+                "accept the data of n1"),
         ],
         arguments: [],
         options: [
             CommandOption(
                 "identity-of", value: "NODE", .listed(by: ["nodes"]),
-                "the node whose data contains the identity of the cluster"), RequestOptions.held,
+                "the node whose data counts as that of the cluster"), RequestOptions.held,
             RequestOptions.protected,
         ]
     ) { call in

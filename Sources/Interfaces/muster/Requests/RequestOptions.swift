@@ -10,7 +10,8 @@ enum RequestOptions {
         CommonOptions.cluster, CommonOptions.reason, CommonOptions.principal,
         CommandOption(
             "id", value: "ID", .text,
-            "the id of the request; a repeated id has no second effect, except for a permit; default: a random id"
+            "the id of the request; a repeated request for a change has no second effect; "
+                + "default: a random id"
         ),
         CommandOption(
             "valid-for", value: "TIME", .duration,
@@ -39,7 +40,7 @@ enum RequestOptions {
 
     static let protected = CommandOption(
         flag: "risk-protected",
-        summary: "accept that protected groups which can never do without the node lose its copy")
+        summary: "accept the loss of data that only this node may have")
     static let riskGroup = CommandOption(
         "risk-group", value: "NAME", .text,
         "accept that this protected group, or all of this kind, lose their majority or last copy; * names all",

@@ -11,7 +11,7 @@ import Synchronization
 enum ManagerCommand {
     static let group = CommandOption(
         "manager-group", value: "NAME", .text,
-        "the name of the manager group; the managers of a group share the partitions",
+        "the name of the consumer group in which the managers share the partitions",
         default: "muster", isSetting: true)
 
     static let command = Command(

@@ -26,7 +26,7 @@ enum TokenCommands {
             server's own certificate.
             """,
         examples: [
-            .init("token create --cluster orders --node e1", "create the credential of an agent"),
+            .init("token create --cluster orders --node e1", "create the credential of a node"),
             .init("token create --operator alice", "let a person read and request changes"),
         ],
         options: [

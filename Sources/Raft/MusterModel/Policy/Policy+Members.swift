@@ -80,11 +80,12 @@ extension Policy {
         .init("removal", .mode(\.removal), "The automation mode for silent nodes."),
         .init(
             "replacement", .mode(\.replacement),
-            "The automation mode for silent voters that can only be replaced, not removed."
+            "The automation mode for members that have lost their data, or that can only be replaced, not removed."
         ),
         .init(
             "joinPolicy", .choice(.joinPolicy(\.joinPolicy)),
-            "The nodes that may join automatically: all valid ones (open), or the listed ones."),
+            "The nodes that may join automatically: all valid ones (open), or the listed ones. A list of members is open until nodes are listed."
+        ),
         .init("listed", .nodes(\.listed), "The list of nodes that may join automatically."),
         .init(
             "votersMin", .count(\.votersMin),
@@ -107,7 +108,7 @@ extension Policy {
         ),
         .init(
             "heartbeatInterval", .length(\.heartbeatInterval),
-            "The interval between the heartbeats of an agent."),
+            "The interval between the heartbeats of a node."),
         .init(
             "lease", .length(\.lease), "The time for which a heartbeat proves that a node is alive."
         ),
