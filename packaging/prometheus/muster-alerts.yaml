@@ -1,5 +1,5 @@
 # Alert rules for the metrics of `muster serve`. The runbook describes each alert and what to do. It is installed beside this
-# file as /usr/share/muster/alerts.md; in the repository it is docs/guides/alerts.md.
+# file as /usr/share/muster/alerts.md; in the repository it is docs/guides/alerts.md and docs/raft/guides/alerts.md.
 #
 # The alerts about clusters select from the diagnosis of `muster status`. `muster_findings` has its causes,
 # `muster_symptoms` also has their effects, and `muster_cluster_health` sums them up.

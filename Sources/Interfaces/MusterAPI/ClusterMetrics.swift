@@ -88,7 +88,7 @@ package struct ClusterMetrics: Sendable {
     package func write(to page: inout MetricsPage) {
         page.add(
             "muster_cluster_health", .gauge,
-            "0 well, 1 degraded, 2 troubled, 3 frozen, 4 a group has no majority or a list no ready member, 5 unknown.",
+            "0 well, 1 degraded, 2 troubled, 3 frozen, 4 lost, 5 unknown.",
             rows.map { .init(["cluster": $0.name], Double($0.health.number)) })
         writeProblems(
             "node_problems", \.reported, "Nodes whose agents report a problem", to: &page)

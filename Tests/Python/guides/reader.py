@@ -17,8 +17,8 @@ REWRITES = os.environ.get("MUSTER_REWRITE") == "1"
 # A reader types more slowly than Muster decides. So a command that only looks may be repeated for some seconds, but no other.
 QUERY = re.compile(r"(kubectl exec \S+ -- )?muster (status|nodes?|groups|why|removals|placement|managers|topics commands)\b|kubectl get |cat [^<>]*$")
 QUERY_SECONDS = 10 if REWRITES else 60
-# The manual leaves out the notes that say how fresh an answer is, and how far a slow command has come.
-NOTES = re.compile(r"read (just now|\d.* ago)|the \w+ covers the time from its first decision|.* \d+ done, \d+/s")
+# The manual leaves out the notes that say how fresh an answer is, how far a slow command has come, and what the shell says of a killed job.
+NOTES = re.compile(r"read (just now|\d.* ago)|the \w+ covers the time from its first decision|.* \d+ done, \d+/s|bash: line \d+: +\d+ Killed .*")
 
 
 class Terminal:

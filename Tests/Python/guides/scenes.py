@@ -24,7 +24,8 @@ TASKS = {
     "etcd-rejoin": ("raft/engines/etcd-reference", "Let an old member join again"),
     "existing-etcd": ("raft/engines/etcd", ""),
     "managers": ("guides/kafka", "Run managers as services"),
-    "operations": ("guides/operate", "Check a cluster, and make a change"),
+    "operate": ("guides/operate", "Check a list, and change it"),
+    "operations": ("raft/guides/operate", "Check a cluster, and make a change"),
     "upgrading": ("raft/guides/maintenance", "Restart and upgrade nodes"),
 }
 
@@ -201,6 +202,8 @@ SCENES = {
     "operations": after("existing-etcd", 3),
     "rabbitmq": running_rabbitmq,
     "run": one_machine,
+    "data": one_machine,
+    "operate": one_machine,
     "backup": one_machine,
     "upgrading": after("existing-etcd", 3),
     "copies": nats_without_a_disk,

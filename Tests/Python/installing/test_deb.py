@@ -23,7 +23,7 @@ pytestmark = [
     pytest.mark.step("debian-package", "package"),
     pytest.mark.image,
     pytest.mark.unbuilt,
-    pytest.mark.reads("docs/guides/alerts.md", "CHANGELOG.md"),
+    pytest.mark.reads("docs/*guides/alerts.md", "CHANGELOG.md"),
 ]
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]

@@ -13,6 +13,7 @@ import yaml
 
 from fixtures.patience import PATIENCE
 from fixtures.built import MUSTER
+from guides.books import both_books
 
 pytestmark = pytest.mark.step("docker-files", "program")
 
@@ -79,7 +80,7 @@ class DockerTests(unittest.TestCase):
 
     def test_every_command_and_flag_is_the_programs(self):
         settings = subprocess.run([MUSTER, "config", "show", "--origin", "-o", "json"], capture_output=True, text=True,
-                                  timeout=PATIENCE).stdout + (ROOT / "docs/reference/commands.md").read_text()
+                                  timeout=PATIENCE).stdout + both_books("reference/commands.md")
         commands = [service["command"] for service in self.compose["services"].values() if "build" in service]
         commands += [json.loads(" ".join(words)) for words in self.words("CMD")]
         for command in commands:

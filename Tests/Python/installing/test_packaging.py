@@ -16,8 +16,9 @@ import unittest
 import pytest
 from fixtures.patience import PATIENCE, closed_port, wait_for
 from fixtures.built import MUSTER
+from guides.books import both_books
 
-pytestmark = [pytest.mark.step("packaging", "program"), pytest.mark.reads("docs/guides/alerts.md", "CHANGELOG.md")]
+pytestmark = [pytest.mark.step("packaging", "program"), pytest.mark.reads("docs/*guides/alerts.md", "CHANGELOG.md")]
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 UNITS = ["muster-manager.service", "muster-agent@.service", "muster-serve.service"]
@@ -126,7 +127,7 @@ class InstallTests(unittest.TestCase):
                 *(f"usr/lib/systemd/system/{unit}" for unit in UNITS)})
             for page in ("man1/muster.1", "man1/muster-manager.1", "man1/muster-agent.1", "man5/muster.yaml.5"):
                 self.assertIn(f"usr/share/man/{page}", pages)
-            commands = re.findall(r"(?m)^### `muster (.*)`$", (ROOT / "docs/reference/commands.md").read_text())
+            commands = re.findall(r"(?m)^### `muster (.*)`$", both_books("reference/commands.md"))
             self.assertGreater(len(commands), 40)
             for command in commands:
                 self.assertIn(f"usr/share/man/man1/muster-{command.replace(' ', '-')}.1", pages)

@@ -1,13 +1,15 @@
 """The tables of all settings and all metrics follow from the code. MUSTER_REWRITE=1 updates the pages."""
 import json
 import os
+import pathlib
 import re
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 import pytest
 from fixtures.built import MUSTER, ROOT
 from fixtures.patience import PATIENCE
+from guides.books import BOOKS
 from guides.reader import REWRITES
 
 pytestmark = [pytest.mark.step("pages", "ci"), pytest.mark.reads("*")]
@@ -17,10 +19,12 @@ SERVERS = [path for module in ("MusterAPI", "MusterHTTP") for path in sorted((RO
 # The processes that have the metrics of each source file.
 PROCESSES = {
     "AgentCounts": "agent", "ClusterMetrics": "serve", "FindingMetrics": "serve", "LogFindingMetrics": "manager, serve",
-    "ManagerCounts": "manager", "MonitoringServer": "agent, manager", "PlacementMetrics": "serve", "ProcessMetrics": "all",
+    "ManagerCounts": "manager", "MonitoringServer": "all but serve", "PlacementMetrics": "serve", "ProcessMetrics": "all",
     "RequestCounts": "serve", "SharedLog+Metrics": "serve",
 }
 IN_ALL_PROCESSES = {"muster_kafka_fault"}
+# The metrics that only Raft clusters have.
+OF_RAFT = re.compile(r"muster_(agent_.*|placement_.*|cluster_(.*groups|moves|.*node_problems))")
 NAMED = r'"((?:muster|process)_\w+)",\s+\.(\w+),\s+"(.+?)"'
 # Some files build the names from a list: its entries with a name and a description, the whole name, and the type.
 LISTS = {
@@ -30,9 +34,8 @@ LISTS = {
 }
 
 
-def check(name: str, rows: list[tuple[str, ...]]) -> None:
+def check(page: pathlib.Path, rows: list[tuple[str, ...]]) -> None:
     """The page ends with a table of these rows. The first one has the titles."""
-    page = ROOT / "docs/reference" / name
     lines = ["| " + " | ".join(cell.replace("|", r"\|") for cell in row) + " |\n" for row in rows]
     table = "".join([lines[0], "|---" * len(rows[0]) + "|\n", *lines[1:]])
     head, marker, _ = page.read_text().partition(MARKER.rstrip())
@@ -40,6 +43,12 @@ def check(name: str, rows: list[tuple[str, ...]]) -> None:
     if REWRITES:
         page.write_text(head + MARKER + table)
     assert page.read_text() == head + MARKER + table, "MUSTER_REWRITE=1 updates the page"
+
+
+def check_books(name: str, titles: tuple[str, ...], rows: list[tuple[str, ...]], is_main: Callable[[str], bool]) -> None:
+    """Each row is in one of the two books. Its first cell is a name, by which `is_main` chooses."""
+    for book, wanted in zip(BOOKS, (True, False), strict=True):
+        check(book / "reference" / name, [titles, *((f"`{first}`", *rest) for first, *rest in rows if is_main(first) == wanted)])
 
 
 def metrics() -> Iterator[tuple[str, str, str, str]]:
@@ -62,12 +71,15 @@ def test_the_page_of_settings_has_every_key():
     shown = subprocess.check_output([MUSTER, "config", "show", "-o", "json"], env={"PATH": os.environ["PATH"]}, timeout=PATIENCE)
     settings = json.loads(shown)["settings"]
     assert not [each["key"] for each in settings if "/" in each["origin"]], "a configuration file hides the defaults"
-    check("settings.md", [("key", "default", "meaning"), *(
-        (f"`{each['key']}`", " ".join(f"`{value}`" for value in each["values"]), each["summary"]) for each in settings)])
+    # A setting is in the main book if a command of that book takes its variable.
+    variables = set(re.findall(r"\b(MUSTER_\w+)\)", (ROOT / "docs/reference/commands.md").read_text()))
+    keys = {each["key"] for each in settings if each["variable"] in variables}
+    rows = [(each["key"], " ".join(f"`{value}`" for value in each["values"]), each["summary"]) for each in settings]
+    check_books("settings.md", ("key", "default", "meaning"), rows, keys.__contains__)
 
 
 def test_the_page_of_metrics_has_every_metric():
-    check("metrics.md", [("metric", "type", "process", "meaning"), *((f"`{name}`", *rest) for name, *rest in sorted(metrics()))])
+    check_books("metrics.md", ("metric", "type", "process", "meaning"), sorted(metrics()), lambda name: not OF_RAFT.fullmatch(name))
 
 
 def test_the_alerts_and_the_dashboard_use_only_listed_metrics():

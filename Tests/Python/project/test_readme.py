@@ -5,7 +5,6 @@ The example with Kafka runs if MUSTER_TEST_KAFKA has the address of a broker. gu
 import os
 import pathlib
 import re
-import shlex
 import signal
 import subprocess
 import tempfile
@@ -15,8 +14,9 @@ import uuid
 
 import pytest
 from fixtures.built import MUSTER
-from fixtures.patience import PATIENCE, STORY_LIMIT, wait_for
+from fixtures.patience import PATIENCE, STORY_LIMIT, free_ports, wait_for
 from fixtures.programs import succeed_in_python
+from guides.reader import Terminal
 from guides.transcript import Page, agrees
 
 pytestmark = [pytest.mark.step("readme", "ci"), pytest.mark.reads("Tests/MusterWireTests/golden/*")]
@@ -37,7 +37,14 @@ RAFT_STORY = [
     "event n4: publishes muster.nodeUp.v1", "decision n4: starts to join", "command n4: syncGroup", "command n4: addMember",
     "decision n4: has joined", "command n4: removeMember", "decision n4: is removed", "rebuild the manager's live projection exactly",
 ]
+FURTHER_COMMANDS = [
+    "publish node-up --node n1", "publish node-up --node n2", "publish synced --node n2", "configure --removal-delay 1m",
+    "publish node-down --node n2", "wait --for node/n2=removed --timeout 2m", "why n2", "members --since 1h", "replay", "verify",
+]
 EXAMPLES = Page(ROOT / "README.md").examples
+# The commands that only look. A reader types more slowly than Muster decides, so these may be repeated.
+QUERIES = ("curl ", "muster why ")
+ENDING = "kill $(jobs -p) $(cat nginx.pid)"
 
 
 class Reader:
@@ -52,7 +59,6 @@ class Reader:
         (self.folder / "scripts/run").write_text(f"#!/bin/bash\nbuild=.build/debug\n{start}\n")
         (self.folder / "scripts/run").chmod(0o755)
         self.environment = {name: value for name, value in os.environ.items() if not name.startswith("MUSTER_")} | {"TMPDIR": folder}
-        self.exports: list[str] = []
 
     def start(self, command: str) -> tuple[subprocess.Popen[bytes], pathlib.Path]:
         """Runs a command in a terminal of its own. Returns the file with its output."""
@@ -61,11 +67,8 @@ class Reader:
             return subprocess.Popen(["bash", "-c", f"exec {command}"], cwd=self.folder, env=self.environment, stdout=file), output
 
     def type(self, command: str) -> subprocess.CompletedProcess[str]:
-        done = subprocess.run(["bash", "-c", "\n".join([*self.exports, command])], cwd=self.folder, env=self.environment,
-                              capture_output=True, text=True, timeout=STORY_LIMIT, check=False)
-        if command.startswith("export "):
-            self.exports.append(command)
-        return done
+        return subprocess.run(["bash", "-c", command], cwd=self.folder, env=self.environment, capture_output=True, text=True,
+                              timeout=STORY_LIMIT, check=False)
 
 
 class ReadmeTests(unittest.TestCase):
@@ -77,9 +80,9 @@ class ReadmeTests(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
         cls.reader = Reader(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="muster-readme-")))
-        here, on_kafka = (example.command for example in EXAMPLES if example.command.startswith("scripts/run"))
-        assert "--stay" in here and EXAMPLE_LOG in on_kafka
-        commands = {"here": here, "raft": "scripts/run --raft --log sqlite:raft.db"}
+        on_kafka = f"scripts/run --log {EXAMPLE_LOG}"
+        assert f"`{on_kafka}`" in README
+        commands = {"here": "scripts/run --stay --log sqlite:.build/demo.db", "raft": "scripts/run --raft --log sqlite:raft.db"}
         if KAFKA:
             commands["kafka"] = on_kafka.replace(EXAMPLE_LOG, f"kafka://{KAFKA}/readme-{uuid.uuid4().hex}")
         cls.stories = {name: cls.reader.start(command) for name, command in commands.items()}
@@ -94,17 +97,11 @@ class ReadmeTests(unittest.TestCase):
         self.assertRegex(" ".join(told.split()), ".*".join(map(re.escape, promised)))
         self.assertLessEqual(len(told.splitlines()), SCREEN, told)
 
-    def test_the_story_and_the_examples_print_what_is_shown(self) -> None:
+    def test_the_story_stays_for_further_commands(self) -> None:
         self.check_story("here")
-        typed = [example for example in EXAMPLES if not example.command.startswith("scripts/run")]
-        self.assertLessEqual({"publish", "why", "replay"}, {shlex.split(example.command)[1] for example in typed})
-        for example in typed:
-            # A reader types more slowly than the manager decides. So a query may be repeated, but an event is published once.
-            end = time.monotonic() + (0 if " publish " in example.command else PATIENCE)
-            while not agrees(example.shown, (done := self.reader.type(example.command)).stdout.splitlines()) and time.monotonic() < end:
-                time.sleep(0.5)
-            said = f"{example.command}\n{done.stdout}{done.stderr}"
-            self.assertTrue(done.returncode == 0 and agrees(example.shown, done.stdout.splitlines()), said)
+        for command in FURTHER_COMMANDS:
+            done = self.reader.type(f".build/debug/muster {command} --cluster orders --log sqlite:.build/demo.db")
+            self.assertEqual(done.returncode, 0, f"{command}\n{done.stdout}{done.stderr}")
         process, _ = self.stories["here"]
         process.send_signal(signal.SIGINT)
         self.assertEqual(process.wait(PATIENCE), 0)
@@ -126,6 +123,42 @@ class ReadmeTests(unittest.TestCase):
         process, output = self.stories["kafka"]
         self.assertEqual(process.wait(PATIENCE), 0)
         self.assertIn(f"muster --log kafka://{KAFKA}/", output.read_text())
+
+
+def follow_the_example(folder: pathlib.Path, log: str | None) -> None:
+    """Types the example with nginx, on free ports."""
+    ports = sorted(free_ports(3))
+    # The example computes the servers' ports from their numbers.
+    changes = {"808$n": "${ports[n]}"} | {f"808{number}": str(port) for number, port in enumerate(ports)}
+    changes |= {"sqlite:muster.db": log} if log else {}
+
+    def adapted(text: str) -> str:
+        return re.sub("|".join(map(re.escape, changes)), lambda found: changes[found[0]], text)
+
+    environment = {name: value for name, value in os.environ.items() if not name.startswith("MUSTER_")}
+    environment |= {"PATH": f"{MUSTER.parent}:{os.environ['PATH']}:/usr/sbin", "XDG_STATE_HOME": str(folder / "state")}
+    with Terminal([], environment) as terminal:
+        terminal.type(f"cd {folder}; ports=({' '.join(map(str, ports))})")
+        try:
+            for example in EXAMPLES:
+                shown, end = list(map(adapted, example.shown)), time.monotonic() + (PATIENCE if example.command.startswith(QUERIES) else 0)
+                while not agrees(shown, printed := terminal.type(adapted(example.command))) and time.monotonic() < end:
+                    time.sleep(0.5)
+                assert terminal.code == 0 and agrees(shown, printed), "\n".join([example.command, *printed])
+            # nginx would also pass a dead server over by itself.
+            wait_for("w2 has left the file", lambda: (folder / "web.inc").read_text() == adapted("server 127.0.0.1:8081;\n"))
+        finally:
+            terminal.type(f"{ENDING}; wait")
+            wait_for("nginx has ended", lambda: not (folder / "nginx.pid").exists())
+
+
+def test_two_servers_behind_nginx_take_ten_commands(tmp_path: pathlib.Path) -> None:
+    assert len(EXAMPLES) <= 10 and f"`{ENDING}`" in README
+    follow_the_example(tmp_path, None)
+
+
+def test_the_example_is_the_same_on_kafka(tmp_path: pathlib.Path, kafka: str) -> None:
+    follow_the_example(tmp_path, f"kafka://{kafka}/readme-{uuid.uuid4().hex}")
 
 
 class ComparisonTests(unittest.TestCase):

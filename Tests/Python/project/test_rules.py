@@ -9,6 +9,7 @@ import unittest
 
 import pytest
 from fixtures import released
+from guides.books import both_books
 from releases import versions
 
 pytestmark = [pytest.mark.step("rules", "ci"), pytest.mark.unbuilt, pytest.mark.reads("*")]
@@ -239,7 +240,8 @@ class RulesTests(unittest.TestCase):
                 self.assertTrue(applies(file) and list(findings(file)))
 
     def test_the_page_of_versions_comes_from_the_table_whose_steps_exist(self):
-        self.assertEqual((ROOT / "docs/VERSIONS.md").read_text(), versions.page(), "scripts/python -m releases.versions prints it")
+        for path, text in versions.pages().items():
+            self.assertEqual((ROOT / path).read_text(), text, "scripts/python -m releases.versions writes it")
         listed = subprocess.check_output([ROOT / "scripts/python", "-m", "runner", "--list"], env={"PATH": os.environ["PATH"]}, text=True)
         named = {name.partition(":")[0] for release in versions.RELEASES for name in (release.step, *release.patterns)}
         self.assertLessEqual(named, set(listed.split()))
@@ -273,7 +275,7 @@ class RulesTests(unittest.TestCase):
 class PagesTests(unittest.TestCase):
     """Pages that list the tests of each rule must name existing tests."""
 
-    table, rules = "docs/internals/verification.md", "docs/raft/reference/rules.md"
+    table = "docs/internals/verification.md"
 
     def rows(self, page):
         """The cells of the page's tables, without titles and separators."""
@@ -294,7 +296,8 @@ class PagesTests(unittest.TestCase):
         self.assertEqual([place for place in places if not (ROOT / place).is_file()], [])
 
     def test_every_rule_has_a_row_and_every_row_a_rule_and_a_test(self):
-        written = re.findall(r"(?m)^\*\*(\d+\.\d+) ", (ROOT / self.rules).read_text())
+        written = re.findall(r"(?m)^\*\*(\d+\.\d+) ", both_books("reference/rules.md"))
+        written.sort(key=lambda number: [int(part) for part in number.split(".")])
         rows = [row for row in self.rows(self.table) if len(row) > 1 and row[0] != "rule"]
         self.assertGreater(len(written), 40)
         self.assertEqual([found[0] for row in rows if (found := re.match(r"\d+\.\d+", row[0]))], written)

@@ -1,10 +1,12 @@
 """The releases of other software that Muster supports, each with the part or step that runs on it.
 
-As a program it prints docs/VERSIONS.md. `scripts/test` takes its steps for these releases from here.
+As a program it writes the two pages VERSIONS.md. `scripts/test` takes its steps for these releases from here.
 """
 import dataclasses
 import fnmatch
 from collections.abc import Callable
+
+from fixtures.built import ROOT
 
 from releases import fetching
 
@@ -63,7 +65,7 @@ SYSTEMS = [
         fetched(fetching.etcd, "3.5.30", "Debian sid", *ETCD),
     ], """\
 The agent also knows the functions of 3.6, which is not tried. Beside a later release, `muster status` says that the
-agent does not know it. A release that writes no `.snap` files cannot work: the agent [proves votes](raft/engines/etcd-reference.md#a-listed-voter-has-no-vote) with them.
+agent does not know it. A release that writes no `.snap` files cannot work: the agent [proves votes](engines/etcd-reference.md#a-listed-voter-has-no-vote) with them.
 
 Use 3.5.31, 3.6.12 or later if you can. In earlier releases, `member update` turns a learner into a voter in the member
 list, but not in Raft. Muster never does that. Since 3.5.30 and 3.6.11, a group of four or more can get a new member
@@ -100,7 +102,7 @@ The repair of a stream coordinator without a majority exists for 3.10 and 4.3.""
         fetched(fetching.nats, "2.10.27", "Debian 13", "nats-story:*come_and_go*", "nats-consumers"),
         fetched(fetching.nats, "2.15.1", "Debian sid", *NATS),
     ], """\
-Use 2.10.27 or later, because 2.9.10 can [lose a message](raft/engines/nats-reference.md#replicas-with-different-messages).
+Use 2.10.27 or later, because 2.9.10 can [lose a message](engines/nats-reference.md#replicas-with-different-messages).
 The lines between 2.10 and 2.15 are not tried. Nor are gateways and leaf nodes.
 
 The hooks log in with a user and a password, so they cannot work with an operator and JWTs, or with a system account that has only NKeys.
@@ -130,27 +132,43 @@ and the Caddy of Debian 12."""),
 RELEASES = [release for system in SYSTEMS for release in system.releases]
 FETCHED = {release.step: release for release in RELEASES if release.fetch}
 
+OF_RAFT = ("etcd", "Kafka's controllers", "RabbitMQ", "NATS", "ZooKeeper", "Kubernetes")
+
 BEGINNING = """\
 # Supported versions
 
 A release is supported if a test runs on it. Each table has the oldest and the newest release of each line that the tests
-can get, from etcd 3.4 and RabbitMQ 3.10 on. Other releases are not tried. `scripts/test NAME` repeats a part or a step.
-
-The suite of an engine runs on the release of Debian 12, which belongs to the oldest line, and on the newest release.
-The other releases get a short test. Tests under systemd, and those of RabbitMQ's partitions and identities, run only on
-Debian 12's release. The tests of RabbitMQ's planned stops and slow links run on 4.2.5.
+can get. Other releases are not tried. `scripts/test NAME` repeats a part or a step. [Raft stores](raft/VERSIONS.md) have their own page.
 
 The package is built on Debian 12. The step `debian-package` installs, uses, upgrades and removes it on Debian 12, 13 and
 sid. Ubuntu is not tried."""
 
+BEGINNING_OF_RAFT = """\
+# Supported versions of the engines
 
-def page() -> str:
-    parts = [BEGINNING]
-    for system in SYSTEMS:
+As on [the main page](../VERSIONS.md), a release is supported if a test runs on it. The tables begin with etcd 3.4 and RabbitMQ 3.10.
+
+The suite of an engine runs on the release of Debian 12, which belongs to the oldest line, and on the newest release.
+The other releases get a short test. Tests under systemd, and those of RabbitMQ's partitions and identities, run only on
+Debian 12's release. The tests of RabbitMQ's planned stops and slow links run on 4.2.5."""
+
+
+def page(beginning: str, systems: list[System]) -> str:
+    parts = [beginning]
+    for system in systems:
         rows = [f"| {release.version} | {release.source} | `{release.step}` |" for release in system.releases]
         parts += [f"## {system.title}", "\n".join(["| release | from | part or step |", "|---|---|---|", *rows]), system.notes]
     return "\n\n".join(parts) + "\n"
 
 
+def pages() -> dict[str, str]:
+    """The texts by their paths in the repository."""
+    return {
+        "docs/VERSIONS.md": page(BEGINNING, [system for system in SYSTEMS if system.title not in OF_RAFT]),
+        "docs/raft/VERSIONS.md": page(BEGINNING_OF_RAFT, [system for system in SYSTEMS if system.title in OF_RAFT]),
+    }
+
+
 if __name__ == "__main__":
-    print(page(), end="")
+    for path, text in pages().items():
+        (ROOT / path).write_text(text)

@@ -17,6 +17,7 @@ import yaml
 from fixtures.patience import PATIENCE, free_ports, wait_for
 from serving.served import World
 from fixtures import built
+from guides.books import both_books
 
 pytestmark = pytest.mark.step("monitoring", "serving")
 
@@ -117,13 +118,13 @@ class RuleTests(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
     def test_the_codes_in_the_alerts_exist(self) -> None:
-        known = set(re.findall(r"(?m)^### (\w+)$", (ROOT / "docs/reference/findings.md").read_text()))
+        known = set(re.findall(r"(?m)^### (\w+)$", both_books("reference/findings.md")))
         named = re.findall(r'(?:muster help |code=~?")([a-z][\w|]+)', RULES.read_text())
         self.assertTrue(named)
         self.assertLessEqual({code for each in named for code in each.split("|")}, known)
 
     def test_each_alert_has_a_runbook(self) -> None:
-        page = (ROOT / "docs/guides/alerts.md").read_text()
+        page = both_books("guides/alerts.md")
         sections = {title.lower() for title in re.findall(r"(?m)^## (\w+)$", page)}
         for rule in rules():
             with self.subTest(rule["alert"]):

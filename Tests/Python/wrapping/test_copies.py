@@ -16,7 +16,7 @@ pytestmark = pytest.mark.step("run-copies", "program")
 
 FIRST = {"a": "first"}
 HALF = 'echo half >"$MUSTER_COPY_TO/half"'
-GUIDE = (ROOT / "docs/guides/run.md").read_text()
+GUIDE = (ROOT / "docs/guides/data.md").read_text()
 
 
 def until_mended(fault: str) -> str:
