@@ -17,8 +17,8 @@ package enum Table {
             Nodes publish events, such as their starts and stops. A manager derives the list of \
             members from them, and issues commands to add, synchronise and remove members. All \
             decisions are recorded in one log, the journal. Commands can explain, replay and \
-            verify them. For a Raft store, the manager also changes its voters, and issues no \
-            command without a proof that the store keeps its quorum.
+            verify them. In a Raft cluster, the manager also changes the voters, and issues no \
+            command without a proof that each group keeps its quorum.
             """,
         examples: [
             .init("status", "show the health of all clusters"), .init("nodes", "list the nodes"),
