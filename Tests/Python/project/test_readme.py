@@ -100,7 +100,7 @@ class ReadmeTests(unittest.TestCase):
     def test_the_story_stays_for_further_commands(self) -> None:
         self.check_story("here")
         for command in FURTHER_COMMANDS:
-            done = self.reader.type(f".build/debug/muster {command} --cluster orders --log sqlite:.build/demo.db")
+            done = self.reader.type(f"MUSTER_CLUSTER=orders .build/debug/muster {command} --log sqlite:.build/demo.db")
             self.assertEqual(done.returncode, 0, f"{command}\n{done.stdout}{done.stderr}")
         process, _ = self.stories["here"]
         process.send_signal(signal.SIGINT)
@@ -137,6 +137,7 @@ def follow_the_example(folder: pathlib.Path, log: str | None) -> None:
 
     environment = {name: value for name, value in os.environ.items() if not name.startswith("MUSTER_")}
     environment |= {"PATH": f"{MUSTER.parent}:{os.environ['PATH']}:/usr/sbin", "XDG_STATE_HOME": str(folder / "state")}
+    (folder / "nginx.conf").write_text(adapted(Page(ROOT / "README.md").block("nginx")))
     with Terminal([], environment) as terminal:
         terminal.type(f"cd {folder}; ports=({' '.join(map(str, ports))})")
         try:
@@ -148,7 +149,7 @@ def follow_the_example(folder: pathlib.Path, log: str | None) -> None:
             # nginx would also pass a dead server over by itself.
             wait_for("w2 has left the file", lambda: (folder / "web.inc").read_text() == adapted("server 127.0.0.1:8081;\n"))
         finally:
-            terminal.type(f"{ENDING}; wait")
+            print(*terminal.type(f"{ENDING}; wait; tail *.log"), sep="\n")
             wait_for("nginx has ended", lambda: not (folder / "nginx.pid").exists())
 
 
