@@ -146,7 +146,6 @@ def follow_the_example(folder: pathlib.Path, log: str | None) -> None:
                 while not agrees(shown, printed := terminal.type(adapted(example.command))) and time.monotonic() < end:
                     time.sleep(0.5)
                 assert terminal.code == 0 and agrees(shown, printed), "\n".join([example.command, *printed])
-            # nginx would also pass a dead server over by itself.
             wait_for("w2 has left the file", lambda: (folder / "web.inc").read_text() == adapted("server 127.0.0.1:8081;\n"))
         finally:
             print(*terminal.type(f"{ENDING}; wait; tail *.log"), sep="\n")
