@@ -54,7 +54,7 @@ channels:
       kafka:
         topicConfiguration:
           cleanup.policy:
-            - delete
+          - delete
           retention.ms: 7776000000
         bindingVersion: "0.5.0"
   heartbeats:
@@ -77,7 +77,7 @@ channels:
       kafka:
         topicConfiguration:
           cleanup.policy:
-            - delete
+          - delete
           retention.ms: 3600000
         bindingVersion: "0.5.0"
   requests:
@@ -140,7 +140,7 @@ channels:
       kafka:
         topicConfiguration:
           cleanup.policy:
-            - delete
+          - delete
           retention.ms: 7776000000
         bindingVersion: "0.5.0"
   journal:
@@ -159,7 +159,7 @@ channels:
       kafka:
         topicConfiguration:
           cleanup.policy:
-            - delete
+          - delete
           retention.ms: -1
         bindingVersion: "0.5.0"
   commands:
@@ -196,7 +196,7 @@ channels:
       kafka:
         topicConfiguration:
           cleanup.policy:
-            - delete
+          - delete
           retention.ms: 604800000
         bindingVersion: "0.5.0"
   members:
@@ -213,7 +213,7 @@ channels:
       kafka:
         topicConfiguration:
           cleanup.policy:
-            - compact
+          - compact
         bindingVersion: "0.5.0"
   snapshots:
     address: "{prefix}.snapshots"
@@ -233,7 +233,7 @@ channels:
       kafka:
         topicConfiguration:
           cleanup.policy:
-            - compact
+          - compact
         bindingVersion: "0.5.0"
   quarantine:
     address: "{prefix}.quarantine"
@@ -249,7 +249,7 @@ channels:
       kafka:
         topicConfiguration:
           cleanup.policy:
-            - delete
+          - delete
           retention.ms: 7776000000
         bindingVersion: "0.5.0"
 operations:
@@ -342,11 +342,11 @@ components:
       headers:
         type: object
         required:
-          - ce_specversion
-          - ce_id
-          - ce_source
-          - ce_type
-          - content-type
+        - ce_specversion
+        - ce_id
+        - ce_source
+        - ce_type
+        - content-type
         properties:
           ce_specversion:
             const: "1.0"
@@ -400,8 +400,8 @@ components:
       title: nodeUp
       summary: "A process of a node has started."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -411,8 +411,8 @@ components:
       title: nodeGroups
       summary: "Groups of a node that do not fit into its nodeUp message."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -422,8 +422,8 @@ components:
       title: nodeStopping
       summary: "The node stops and will return."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -433,8 +433,8 @@ components:
       title: nodeReportedDown
       summary: "An observer reports that a node is down."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -444,8 +444,8 @@ components:
       title: nodeReportedUp
       summary: "An observer reports that a node is up."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -455,8 +455,8 @@ components:
       title: nodeLeaving
       summary: "The node asks to leave the cluster."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -466,8 +466,8 @@ components:
       title: groupObserved
       summary: "An agent's report about the groups of its node."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -477,8 +477,8 @@ components:
       title: groupDeleted
       summary: "A group and its data are deleted."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -488,8 +488,8 @@ components:
       title: syncStarted
       summary: "The copy of a group has started."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -499,8 +499,8 @@ components:
       title: synced
       summary: "The node has the data of a group."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -510,8 +510,8 @@ components:
       title: syncFailed
       summary: "The copy of a group has failed."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -521,8 +521,8 @@ components:
       title: commandSucceeded
       summary: "An agent carried out a command, or found that nothing was to be done."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -532,8 +532,8 @@ components:
       title: commandFailed
       summary: "A command had no effect."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -543,8 +543,8 @@ components:
       title: commandOutcomeUnknown
       summary: "An agent started a command and does not know its outcome."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -554,8 +554,8 @@ components:
       title: nodeDown
       summary: "The node is down, as it says itself or whoever watches it."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -565,8 +565,8 @@ components:
       title: nodeReady
       summary: "The node is ready for traffic again."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -576,8 +576,8 @@ components:
       title: nodeUnready
       summary: "The node is up, but not ready for traffic."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -587,8 +587,8 @@ components:
       title: heartbeat
       summary: "A node's sign of life, with the progress of its copies."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -598,8 +598,8 @@ components:
       title: probe
       summary: "A manager's proof that the log works."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -609,8 +609,8 @@ components:
       title: forwarded
       summary: "Copies of inputs in a wrong partition, for the manager of their clusters."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -620,8 +620,8 @@ components:
       title: configureRequested
       summary: "Change the cluster's policy."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -631,8 +631,8 @@ components:
       title: addRequested
       summary: "Add a node to the cluster's groups."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -642,8 +642,8 @@ components:
       title: removeRequested
       summary: "Remove a node from all groups."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -653,8 +653,8 @@ components:
       title: promoteRequested
       summary: "Make a learner a voter of all its groups."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -664,8 +664,8 @@ components:
       title: demoteRequested
       summary: "Make a voter a learner of all its groups."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -675,8 +675,8 @@ components:
       title: transferRequested
       summary: "Transfer a group's leadership to a voter."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -686,8 +686,8 @@ components:
       title: replaceRequested
       summary: "Replace a member with another node."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -697,8 +697,8 @@ components:
       title: cancelRequested
       summary: "Cancel the node's change or its pending removal."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -708,8 +708,8 @@ components:
       title: extendRequested
       summary: "Extend the deadline of the node's removal."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -719,8 +719,8 @@ components:
       title: holdRequested
       summary: "Hold a node for maintenance: automation ignores it until the time is over."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -730,8 +730,8 @@ components:
       title: releaseRequested
       summary: "End a hold, a permit or the drain of a node."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -741,8 +741,8 @@ components:
       title: pauseRequested
       summary: "Pause the cluster's automation: it only observes until the time is over."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -752,8 +752,8 @@ components:
       title: resumeRequested
       summary: "End the pause of the cluster's automation."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -763,8 +763,8 @@ components:
       title: retryRequested
       summary: "Continue the node's stalled change at once."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -774,8 +774,8 @@ components:
       title: approveRequested
       summary: "Carry out the request of a proposal."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -785,8 +785,8 @@ components:
       title: adoptRequested
       summary: "Make the observed number of voters of every group the wanted one."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -796,8 +796,8 @@ components:
       title: forgetRequested
       summary: "Hide a node that is gone, or delete a cluster that was created by mistake."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -807,8 +807,8 @@ components:
       title: drainRequested
       summary: "Move the replicas of a node to other nodes."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -818,8 +818,8 @@ components:
       title: moveRequested
       summary: "Move a group's replica to another node."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -829,8 +829,8 @@ components:
       title: placeRequested
       summary: "Start the moves that placement wants now."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -840,8 +840,8 @@ components:
       title: cancelMoveRequested
       summary: "Cancel the move of a group."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -851,8 +851,8 @@ components:
       title: permitRequested
       summary: "Allow a node to stop until the work on it is finished."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -862,8 +862,8 @@ components:
       title: finishRequested
       summary: "End one's own permit as soon as the node has been healthy for the settling time."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -873,8 +873,8 @@ components:
       title: readdressRequested
       summary: "Write the address at which the node's server listens to the engine's member list."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -884,8 +884,8 @@ components:
       title: journal
       summary: "The header: the first record of a journal partition."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -895,8 +895,8 @@ components:
       title: decision
       summary: "A record of the journal: an input and the events that follow from it."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -906,8 +906,8 @@ components:
       title: prepareNode
       summary: "Stop the server and clear its data, unless the node is a member."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -917,8 +917,8 @@ components:
       title: syncGroup
       summary: "Copy the group's data to the node."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -928,8 +928,8 @@ components:
       title: startMember
       summary: "Start the member's server."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -939,8 +939,8 @@ components:
       title: stopMember
       summary: "Stop the member's server."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -950,8 +950,8 @@ components:
       title: addMember
       summary: "Add the member to the group's configuration."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -961,8 +961,8 @@ components:
       title: promoteMember
       summary: "Make the learner a voter."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -972,8 +972,8 @@ components:
       title: demoteMember
       summary: "Make the voter a learner."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -983,8 +983,8 @@ components:
       title: removeMember
       summary: "Remove the member from the group's configuration."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -994,8 +994,8 @@ components:
       title: transferLeadership
       summary: "Transfer the leadership to another voter."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -1005,8 +1005,8 @@ components:
       title: observeGroup
       summary: "Observe the group and publish its state."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -1016,8 +1016,8 @@ components:
       title: updateAddress
       summary: "Write the address of the node's server to the engine's member list."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/clusterKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/clusterKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -1027,8 +1027,8 @@ components:
       title: member
       summary: "The state of a node after a decision."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/nodeKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/nodeKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -1038,8 +1038,8 @@ components:
       title: snapshot
       summary: "The state of a cluster at an offset of the journal."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/snapshotKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/snapshotKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -1049,8 +1049,8 @@ components:
       title: checkpoint
       summary: "The position from which a manager continues to read the inputs of a partition."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/snapshotKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/snapshotKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -1060,8 +1060,8 @@ components:
       title: manager
       summary: "A running manager."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/snapshotKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/snapshotKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
@@ -1071,8 +1071,8 @@ components:
       title: quarantined
       summary: "An unreadable input, and what is wrong with it."
       traits:
-        - "$ref": "#/components/messageTraits/cloudEvent"
-        - "$ref": "#/components/messageTraits/inputKey"
+      - "$ref": "#/components/messageTraits/cloudEvent"
+      - "$ref": "#/components/messageTraits/inputKey"
       payload:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:

@@ -16,7 +16,7 @@ struct BadInputTests {
         }
         let long = String(repeating: "x", count: 256)
         return [
-            (text(#"{"specversion":"#), "does not end with the bracket"),
+            (text(#"{"specversion":"#), "at byte"),
             (text("no json at all"), "at byte"),
             (Data([0x7B, 0x22, 0xFF, 0xFE, 0x22, 0x3A, 0x31, 0x7D]), "UTF-8"),
             (text("[]"), "object"),

@@ -55,12 +55,12 @@ struct JSONMutationTests {
             } catch {
                 refused += 1
                 let text = String(decoding: bytes, as: UTF8.self)
-                // A second, slower pass finds the offset. It must refuse everything that simdjson
-                // refuses.
                 if let offset = error.offset {
                     #expect(0...bytes.count ~= offset, "\(text)")
                 } else {
-                    #expect(error.sentence.hasSuffix("comes twice in one object"), "\(text)")
+                    // simdjson does not tell where a control character is.
+                    let endings = ["comes twice in one object", "in a string must be escaped"]
+                    #expect(endings.contains(where: error.sentence.hasSuffix), "\(text)")
                 }
             }
         }

@@ -61,7 +61,10 @@ import Testing
                 #expect(run.code == 0, "\(run.err)")
             }
             let text = try String(contentsOf: URL(filePath: file), encoding: .utf8)
-            let wanted = text.split(separator: "\n").filter { !$0.hasPrefix("#") }
+            // The elements of a list may be indented or not.
+            let wanted = text.split(separator: "\n").filter { !$0.hasPrefix("#") }.map {
+                $0.trimmingPrefix("  ")
+            }
             let found = Set(await program(["policy", "-o", "yaml"]).out.split(separator: "\n"))
             #expect(wanted.count > 20 && wanted.allSatisfy(found.contains), "\(found)")
         }

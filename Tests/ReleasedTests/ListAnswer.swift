@@ -59,7 +59,10 @@ struct ListAnswer {
         var result = try #require(object["result"])
         if words == ["status", "--cluster", "last-copy"] { result = try Self.asOutage(result) }
         if words.first == "members", ["copies", "no-data", "proposing"].contains(words.last) {
-            result = try Self.asReportedDown(result)
+            result = try Self.asReportedDown(result, in: "members", field: "endCause")
+        }
+        if words.first == "removals", !["heartbeats", "most-silent"].contains(words.last) {
+            result = try Self.asReportedDown(result, in: "removals", field: "cause")
         }
         try self.init(words, code: #require(object["code"] as? Int), result: result)
     }
@@ -77,13 +80,15 @@ struct ListAnswer {
 
     /// In these frozen lists, events have made the members down. Their removals have that cause now, as the
     /// changelog says.
-    private static func asReportedDown(_ recorded: Any) throws -> Any {
+    private static func asReportedDown(_ recorded: Any, in list: String, field: String) throws
+        -> Any
+    {
         var answer = try #require(recorded as? [String: Any])
-        var periods = try #require(answer["members"] as? [[String: Any]])
-        for index in periods.indices where periods[index]["endCause"] as? String == "silence" {
-            periods[index]["endCause"] = "nodeDown"
+        var rows = try #require(answer[list] as? [[String: Any]])
+        for index in rows.indices where rows[index][field] as? String == "silence" {
+            rows[index][field] = "nodeDown"
         }
-        answer["members"] = periods
+        answer[list] = rows
         return answer
     }
 

@@ -57,27 +57,26 @@ csimdjson_fault csimdjson_find_fault(const void *bytes, size_t count, size_t dep
     simdjson::ondemand::parser parser;
     simdjson::ondemand::document document;
     simdjson::error_code code = parser.iterate(text).get(document);
-    ptrdiff_t offset = -1;
+    const ptrdiff_t end = count;
+    ptrdiff_t offset = end;
     if (code == simdjson::SUCCESS) {
         code = read_all(document, depth_max);
         const char *place;
-        if (code != simdjson::INCOMPLETE_ARRAY_OR_OBJECT && !document.current_location().get(place))
-            offset = place - text.data();
-        if (code == simdjson::SUCCESS && offset >= 0) code = simdjson::TRAILING_CONTENT;
+        if (!document.current_location().get(place)) offset = place - text.data();
+        if (code == simdjson::SUCCESS && offset < end) code = simdjson::TRAILING_CONTENT;
     }
     // A document that begins with a wrong word has nothing before its rest.
     if (code == simdjson::TRAILING_CONTENT && offset == 0) code = simdjson::TAPE_ERROR;
     switch (code) {
     case simdjson::DEPTH_ERROR: return {nullptr, offset};
     case simdjson::EMPTY: return {"there is no JSON: nothing but white space", offset};
-    case simdjson::UTF8_ERROR: return {"not valid UTF-8", offset};
     case simdjson::UNCLOSED_STRING: return {"no valid JSON: a string has no closing quote", offset};
-    case simdjson::UNESCAPED_CHARS: return {"a control character in a string must be escaped", offset};
+    case simdjson::UNESCAPED_CHARS: return {"a control character in a string must be escaped", -1};
     case simdjson::STRING_ERROR: return {"no valid JSON: a wrong escape, or a lone surrogate", offset};
     case simdjson::NUMBER_ERROR: return {"no valid JSON: a wrong number, or one beyond 64 bits", offset};
     case simdjson::TRAILING_CONTENT: return {"no valid JSON: more follows after the document", offset};
     case simdjson::INCOMPLETE_ARRAY_OR_OBJECT:
-        return {"no valid JSON: it does not end with the bracket that closes it", offset};
+        return {"no valid JSON: it does not end with the bracket that closes it", end};
     default: return {"no valid JSON: a value, a quote, a comma or a bracket is wrong or missing", offset};
     }
 }

@@ -303,7 +303,7 @@ class PublishingTests(ServedCase):
         before = self.log.records(self.reader, "events")
         for events, status, words in [
             ([good, event("nodeUp", node="bad", store="no id")], 400, "/1/data"), ([good, {**good, "type": "nodeUp"}], 400, "/1/type"),
-            ([good, node_up("other")], 403, "at /1"), ({**good, "specversion": "0.3"}, 400, "specversion"), (b'{"id": ', 400, "no valid JSON"),
+            ([good, node_up("other")], 403, "at /1"), ({**good, "specversion": "0.3"}, 400, "specversion"), (b'{"id": ', 400, "at byte"),
             (event("decision"), 400, "no inputs"), (b"", 400, "byte 0"), ([good] * 257, 413, "256 events"),
             ({**good, "subject": "x" * 70_000}, 413, "65536"), ([{**good, "subject": "x" * 70_000}], 413, "65536"),
         ]:

@@ -32,10 +32,15 @@ final class JSONLibrary {
         if let zero = bytes.firstIndex(of: 0) {
             return JSONReadError(sentence: SavedText.zeroBytes, offset: zero)
         }
+        do {
+            _ = try UTF8Span(validating: bytes.assumingMemoryBound(to: UInt8.self).span)
+        } catch {
+            return JSONReadError(sentence: "not valid UTF-8", offset: error.byteOffsets.lowerBound)
+        }
         let fault = csimdjson_find_fault(bytes.baseAddress, bytes.count, strictness.depthMax)
         return JSONReadError(
             sentence: fault.sentence.map { String(cString: $0) } ?? strictness.depthSentence,
-            offset: fault.offset < 0 ? nil : fault.offset)
+            pointer: fault.offset < 0 ? "" : nil, offset: fault.offset < 0 ? nil : fault.offset)
     }
 }
 
