@@ -62,6 +62,10 @@ struct UpgradeTests {
             try await scene.withHeartbeats([1, 2, 3], without: []) {
                 try await Self.waitUntilWell(scene)
                 let permit = try await scene.muster("permit", "n2")
+                let named = try await scene.muster("permit", "n3", "-o", "name")
+                #expect(
+                    named.status == 6 && named.out.isEmpty && named.err.contains("refused"),
+                    "\(named.err)")
                 let advice = permit.out.firstMatch(of: #/`muster finish n2 --name ([^ `]+)/#)
                 let name = String(try #require(advice, "\(permit.out)").1)
                 #expect(try await scene.muster("release", "n2").status == 6)

@@ -32,8 +32,8 @@ struct ExportedLine {
         if start == UInt8(ascii: "[") || start == UInt8(ascii: "{") {
             return "write one record on each line: `jq -c '.[]' FILE`"
         }
-        return "export each partition from its first record, one value on each line; the guide "
-            + "on auditing describes this"
+        return "export each partition from its first record, one value on each line; the reference "
+            + "of the journal describes this"
     }
 
     private init(value: [UInt8], partition: Int32? = nil) {

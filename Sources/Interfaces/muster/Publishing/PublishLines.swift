@@ -16,7 +16,7 @@ enum PublishLines {
             line, so an invalid line prevents all others. Lines from a pipe are checked and \
             published one by one, up to the first invalid line.
 
-            The command ignores empty lines. It also reads text in UTF-16.
+            The command ignores empty lines. It also reads UTF-16 with a byte order mark.
 
             In a Raft cluster, it publishes events of the type muster.groupObserved.v1 to the \
             topic events, or with --soft to the topic heartbeats.

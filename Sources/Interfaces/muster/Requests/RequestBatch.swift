@@ -71,6 +71,11 @@ enum RequestBatch {
             if call.context.takeResult != nil { break }
             for (index, outcome) in outcomes.enumerated() {
                 if index > 0, call.output.form != .name { try call.output.print("") }
+                if call.output.form == .name, outcome.exitCode != .ok {
+                    call.output.note(EscapedText(outcome.sentence))
+                    // A script would take the name for that of its permit.
+                    if outcome.request.action.asksForPermit { continue }
+                }
                 let isBrief = call.output.form == .table && outcome.word == .completed
                 try call.show(isBrief ? outcome.brief : outcome)
             }
