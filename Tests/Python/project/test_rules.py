@@ -142,7 +142,8 @@ HURRY = re.compile(r"""\b(timeout|seconds)=\d{1,2}\b(?![ ]\*)|\.(wait|join|setti
 UNCHECKED_LIMITS = {"console_figures.py"}
 # Files that may use pointers: the backends of the log, the JSON reader, and code for C libraries.
 MEMORY = re.compile(r"""Sources/(\w+|Raft/Agents)/(MusterSQLite|MusterKafka|MusterRuntime|MusterCurl|MusterFormat/(JSON|CloudEvents)|MusterWire/Inputs|MusterChain|MusterHTTP/Server|MusterAgent/Net|MusterLog|MusterJournal|MusterBackup/File
-    |MusterKraft/Connection|MusterRabbit/Erlang|MusterConsole|MusterTesting/ClosedPort|MusterCommandLine/(Shell|Configuration/YAMLReader)|MusterDisk/LocalFile
+    |MusterKraft/Connection|MusterRabbit/Erlang|MusterConsole|MusterTesting/ClosedPort|MusterCommandLine/(Shell|Configuration/YAMLReader|Results/(YAML|TerminalCells))
+    |MusterDisk/LocalFile
     |MusterFormat/Records/(Checkpoint|DecisionError|Journal(Envelope|Header))\.swift|MusterWire/Journal/JournalRecord|MusterListMessages/Journal/ListBatch
     |MusterListMachine/MemberList\+Managed|MusterRaftMachine/ClusterState\+Managed
     |MusterFormat/Records/PackedHeaders|MusterValues/CopyOnWrite
