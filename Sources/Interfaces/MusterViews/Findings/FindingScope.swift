@@ -70,7 +70,7 @@ extension FindingCode {
                         + "stopped.",
                     risk: "the other members get its traffic",
                     action: "Start the node again. Otherwise Muster removes it after its delay, "
-                        + "which `muster removals` shows."))
+                        + "which `muster removals --cluster NAME` shows."))
         case .nodeOutside:
             .differs(
                 inList: FindingGuide(
