@@ -106,6 +106,7 @@ class PermitTests(unittest.TestCase):
         credential.touch(0o600)
         credential.write_text(self.muster.run("token", "create", "--machine", self.one).stdout)
         remote = ("--log", f"https://127.0.0.1:{port}", "--credential", str(credential))
+        wait_for("the server has opened the log", lambda: self.muster.run("nodes", *remote, check=False).returncode == 0)
         for line in (f"permit {self.two} --name reboot", f"permit {self.one} --name reboot --already-down --reason hurry",
                      f"release {self.one}", f"remove {self.one}", "pause --name reboot"):
             self.assertIn("may not publish", self.muster.run(*line.split(), *remote, check=False).stderr, line)
