@@ -69,7 +69,8 @@ class KeptTests(unittest.TestCase):
         wait_for("ready", lambda: all(self.log.muster("agent", "--ready", *self.urls(name), code=None).returncode == 0 for name in names), every=0.5)
 
     def wait_until_calm(self):
-        wait_for("each node may stop", lambda: self.log.muster("permit", *NAMES, "--dry-run", code=None).returncode == 0, every=0.5)
+        wait_for("each node may stop", lambda: all(self.log.muster("permit", name, "--dry-run", code=None).returncode == 0 for name in NAMES),
+                 every=0.5)
 
     def events(self, *kinds):
         lines = map(json.loads, self.log.muster("log", "-o", "jsonl").stdout.splitlines())
