@@ -32,11 +32,16 @@ struct SavedFileTests {
             let event = Scene.nodeUp(1)
             let page = event.replacing("{", with: "{\n").replacing(",", with: ",\n")
             let latin = event.replacing("/test", with: "/caf\u{E9}")
+            // Half of a surrogate pair stands in place of the accent.
+            let damaged = ("\u{FEFF}" + latin).utf16.map { $0 == 0xE9 ? 0xD83D : $0 }.flatMap {
+                [UInt8($0 & 0xFF), UInt8($0 >> 8)]
+            }
             let cases: [(data: Data?, status: Int32, says: String)] = [
                 (Data(page.utf8), 64, "write each event on one line: jq -c . FILE"),
                 (Data("[\(event)]".utf8), 64, "jq -c '.[]' FILE"),
                 (latin.data(using: .isoLatin1), 1, "save the file as UTF-8"),
                 (event.data(using: .utf16LittleEndian), 1, "UTF-16 without a byte order mark"),
+                (Data(damaged), 1, "not valid UTF-8"),
                 (Data(), 0, "events.json contains no events"),
             ]
             for each in cases {

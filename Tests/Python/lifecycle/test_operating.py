@@ -90,6 +90,12 @@ def test_a_backtest_finds_the_removal_that_a_shorter_delay_would_have_made():
         orders.publish("node-up", "n2")
         (orders.folder / "policy.yaml").write_text("removal-delay: 1ms\n")
         assert [each["node"] for each in orders.ask("backtest", "--policy", f"{orders.folder}/policy.yaml")["removals"]] == ["n2"]
+        page = orders.run("backtest", "--policy", f"{orders.folder}/policy.yaml").stdout
+        assert not [word for word in ("promotion", "voter", "group", "leader") if word in page], page
+        orders.publish("node-down", "n2")
+        orders.wait("orders", "node/n2=down")
+        refusal = orders.run("replace", "n1", "--with", "n2", check=False).stdout
+        assert "nodeDown" in refusal and "agent" not in refusal, refusal
 
 
 def test_the_first_node_decides_the_kind_and_a_node_of_the_other_kind_is_told_why():

@@ -2,7 +2,7 @@ import MusterList
 import MusterModel
 
 extension MemberList {
-    /// The list that a state stands for. That is a snapshot of 0.46.0, a description, or a cluster that is
+    /// The list that a state stands for. That is a list of 0.46.0, a description, or a cluster that is
     /// about to become a list, and brings its settings, its pauses and its nodes along.
     init(translating state: ClusterState) {
         self.init(id: state.id, genesis: state.head.hash)

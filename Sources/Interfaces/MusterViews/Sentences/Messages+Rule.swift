@@ -27,6 +27,13 @@ extension Messages {
             case .old(let event): event.rule
             case .request, .move: nil
             }
+        if policy?.membership == .events {
+            // Lists share some refusals with Raft clusters, but have only the rules of section 10.
+            return own
+                ?? event.refusal?.rule.flatMap {
+                    $0.number.hasPrefix("10.") ? words($0, values) : nil
+                }
+        }
         if own == nil, event.refusal?.code == .superseded {
             return
                 "work ends when it is no longer wanted, or when other work has priority; rule 6.1"

@@ -19,6 +19,9 @@ struct BacktestView: ResultObject {
 
     static let form = ResultForm<BacktestView>([
         .init("cluster", "the cluster's name") { $0.recording.state.id },
+        .listVersion {
+            $0.policy.membership == .events ? $0.recording.state.membershipVersion : nil
+        },
         .init("from", "the start of the test") { $0.recording.from },
         .init("to", "the end of the test") { $0.to },
         .init("inputs", "number of facts and requests", title: "inputs") {
@@ -50,7 +53,7 @@ struct BacktestView: ResultObject {
             .table("promotions", empty: "no promotions")
         ) {
             $0.report.promotions.map(ComparedPromotion.init)
-        },
+        }.onlyForRaft,
         .init(
             "freezes", "the periods without removals, oldest first",
             .table("freezes", empty: "no freezes")
@@ -63,7 +66,7 @@ struct BacktestView: ResultObject {
             return Set(recorded.keys + other.keys).sorted().map {
                 ComparedSpare(group: $0, recorded: recorded[$0], other: other[$0])
             }
-        },
+        }.onlyForRaft,
     ])
 
     /// The limits of the result.
@@ -74,9 +77,11 @@ struct BacktestView: ResultObject {
                 heardFrom > to
                 ? "No heartbeats are stored. The status "
                 : "Heartbeats are stored from \(Messages.moment(heardFrom)) on. Earlier status "
+            let assumption =
+                " The test assumes that leaders had no contact with silent nodes, unless a decision shows the contrary."
             notes.append(
-                kept + "follows from the journal. The test assumes that leaders had no contact "
-                    + "with silent nodes, unless a decision shows the contrary.")
+                kept + "follows from the journal."
+                    + (policy.membership == .events ? "" : assumption))
         }
         if let inputsFrom {
             let kept =

@@ -72,7 +72,10 @@ package struct SavedText {
             start -= 2
         }
         held = Array(bytes[start...])
-        return Array(String(decoding: units, as: UTF16.self).utf8)
+        if let text = String(validating: units, as: UTF16.self) { return Array(text.utf8) }
+        // A damaged character becomes a byte that is no UTF-8, so that its reader refuses it.
+        return Array(String(decoding: units, as: UTF16.self).utf8).replacing(
+            "\u{FFFD}".utf8, with: [0xFF])
     }
 
     /// The encoding and the length of its byte order mark.
