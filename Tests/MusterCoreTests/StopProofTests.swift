@@ -144,6 +144,20 @@ struct StopProofTests {
         #expect(world.outcome(of: id) == (isOlder ? nil : .completed))
     }
 
+    @Test mutating func `a group that its node lists just after the request may be older`() throws {
+        let new = NodeGroup(
+            group: GroupID(unchecked: "new"), capabilities: Capabilities(), applied: nil)
+        let node = try #require(world.state.nodes[names[1]])
+        let id = world.send(.permit(node: names[1], lasting: .seconds(60)))
+        world.apply([
+            .node(
+                .groupsChanged(
+                    names[1], version: node.groupsVersion + 1, groups: node.groups + [new]))
+        ])
+        world.pass(seconds: 3)
+        #expect(world.outcome(of: id) == nil)
+    }
+
     @Test(arguments: [true, false])
     mutating func `a new group may be on a node whose agent is away`(_ isAway: Bool) {
         world[1].reports = !isAway

@@ -8,9 +8,12 @@ extension ClusterState {
         case .started(let up, let replaced):
             applyStart(up, replaced: replaced)
             mergeGroupsSentAheadOfAnnouncement(into: up.identity.node)
-        case .groupsChanged(let node, _, _): mergeGroupsSentAheadOfAnnouncement(into: node)
+        case .groupsChanged(let node, _, _):
+            mergeGroupsSentAheadOfAnnouncement(into: node)
+            noteGroupsListedAfterRequests(by: node)
         case .groupsAdded(let identity, let version, let added):
             applyListedGroups(added, of: identity, version: version)
+            noteGroupsListedAfterRequests(by: identity.node)
         case .forgotten(let node):
             dropProposals(Refusal.unknownNode(node)) { $0.node == node }
             nodes[node] = nil

@@ -21,6 +21,15 @@ extension ClusterState {
             + (permitTimes ?? [])
         return moments.max().map { StopQuestion(asked: $0, needsCheck: !permitRequests.isEmpty) }
     }
+
+    /// An agent needs a moment to notice a new group. So one that it lists within a lease after a request
+    /// may be older than the request.
+    mutating func noteGroupsListedAfterRequests(by node: NodeID) {
+        for (place, entry) in waiting.enumerated() where entry.request.action.node == node {
+            guard let known = entry.unreported, at - entry.since <= lease else { continue }
+            waiting[place].unreported = Set(known + unreportedGroups(of: node)).sorted()
+        }
+    }
 }
 
 extension WaitingRequest {
