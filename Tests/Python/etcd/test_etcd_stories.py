@@ -345,8 +345,6 @@ class Stories(unittest.TestCase):
             self.is_cancelled(story, "transferLeadership", ["remove", story.etcd.leader().name])
             story.wait_members(*before, "e4", "e5")
             # This command cannot be cancelled any more. The node is then added again with its current disk.
-            wait_for("it may be removed", lambda: story.muster.run(
-                "remove", "e4", "--cluster", "kv", "--dry-run", check=False).returncode == 0)
             self.is_cancelled(story, "removeMember", ["remove", "e4"], code=6)
             story.wait_members(*before, "e5")
             story.muster.run("add", "e4", "--cluster", "kv", "--timeout", "5m")
@@ -355,6 +353,8 @@ class Stories(unittest.TestCase):
 
     def is_cancelled(self, story, action, words, code=0):
         """Requests a change and cancels it during this command."""
+        # Just after another change, the leader's agent may not know yet which members etcd reaches.
+        wait_for("it is possible", lambda: story.muster.run(*words, "--cluster", "kv", "--dry-run", check=False).returncode == 0)
         if action == "startMember":
             place = story.meet(action, 'touch "$meeting.here"; while [ ! -e "$meeting.go" ]; do sleep 0.02; done; rm "$meeting".*')
             story.muster.run(*words, "--cluster", "kv", "--no-wait")

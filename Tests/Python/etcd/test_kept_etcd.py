@@ -224,7 +224,14 @@ class KeptTests(unittest.TestCase):
         """The port of an API server that knows no pods. Everything else fails."""
         class Handler(http.server.BaseHTTPRequestHandler):
             def do_GET(self):
-                self.send_error(404 if "labelSelector" in self.path else 500)
+                if "labelSelector" not in self.path:
+                    self.send_error(500)
+                    return
+                pods = b'{"kind":"PodList","apiVersion":"v1","metadata":{"resourceVersion":"1"},"items":[]}'
+                self.send_response(200)
+                self.send_header("Content-Length", str(len(pods)))
+                self.end_headers()
+                self.wfile.write(pods)
 
             def log_message(self, *_):
                 pass
