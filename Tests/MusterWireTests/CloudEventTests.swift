@@ -84,7 +84,7 @@ struct CloudEventTests {
         let kept = event.structuredForm(value: value)
         #expect(String(decoding: kept, as: UTF8.self).hasSuffix(#","data":{"node":"n1"}}"#))
         let error = #expect(throws: JSONReadError.self) {
-            try read(Self.binary, frame + Array("{x".utf8))
+            try read(Self.binary, frame + Array("{x}".utf8))
         }
         #expect(error?.offset == 6)
         #expect(error?.pointer == nil)
