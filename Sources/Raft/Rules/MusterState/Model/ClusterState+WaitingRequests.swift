@@ -27,7 +27,8 @@ extension ClusterState {
     mutating func noteGroupsListedAfterRequests(by node: NodeID) {
         for (place, entry) in waiting.enumerated() where entry.request.action.node == node {
             guard let known = entry.unreported, at - entry.since <= lease else { continue }
-            waiting[place].unreported = Set(known + unreportedGroups(of: node)).sorted()
+            let new = unreportedGroups(of: node).filter { !known.contains($0) }
+            waiting[place].unreported = known + new
         }
     }
 }
