@@ -13,7 +13,7 @@ import Testing
         let version = try #require(result["hashVersion"] as? Int)
         let found = "\(version) \(try #require(result["hash"] as? String))\n"
         let file = FrozenRelease.home.appending(
-            path: "state-hashes/\(log.release.number)-\(log.name)")
+            path: "../state-hashes/\(log.release.number)-\(log.name)")
         let recorded = try? String(contentsOf: file, encoding: .utf8)
         if ProcessInfo.processInfo.environment["MUSTER_REWRITE"] == "1",
             recorded?.hasPrefix("\(version) ") != true
