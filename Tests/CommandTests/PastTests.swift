@@ -102,6 +102,9 @@ struct PastTests {
                 let run = try await scene.muster.run(words + ["--file", "list.json"])
                 #expect(run.status == 5 && run.err.contains("jq -c '.[]' FILE"), "\(run.err)")
             }
+            try scene.write(list.replacing("\n", with: "\r"), to: "returns.txt")
+            let returns = try await scene.muster("verify", "--file", "returns.txt")
+            #expect(returns.status == 1 && returns.err.contains("carriage return alone"))
             let none = try await scene.muster("why", "n1", "--file", "absent.txt")
             #expect(none.status == 64 && none.err.contains("absent.txt"), "\(none.err)")
             try scene.write("hello\n", to: "other.txt")
@@ -114,6 +117,26 @@ struct PastTests {
                     .joined(separator: "\n"), to: "end.txt")
             let end = try await scene.muster("log", "--file", "end.txt")
             #expect(end.status == 5 && end.err.contains("does not begin with the journal's header"))
+        }
+    }
+
+    @Test(arguments: ["list", "json", "csv"])
+    func `an export that is cut off inside a record is not intact`(_ form: String) async throws {
+        try await Scene.withFacts { scene in
+            try await scene.running { try await scene.muster("configure", "--cluster", "orders") }
+            try export(scene, form, form == "list" ? "value" : "*")
+            let whole = try Data(contentsOf: scene.folder.appending(path: "\(form).txt"))
+            let lines = whole.split(separator: UInt8(ascii: "\n"))
+            let longest = try #require(lines.max { $0.count < $1.count })
+            for kept in [1, 30, longest.count / 2, longest.count - 4] {
+                try scene.write(whole[..<(longest.startIndex + kept)], to: "cut.txt")
+                let said = "cut.txt is cut off in the middle of a record, in line"
+                let verdict = try await scene.muster("verify", "--file", "cut.txt", "-o", "json")
+                #expect(
+                    verdict.status == 9 && verdict.out.contains(said), "\(kept): \(verdict.out)")
+                let replay = try await scene.muster("replay", "--file", "cut.txt")
+                #expect(replay.status == 1 && replay.err.contains(said), "\(kept): \(replay.err)")
+            }
         }
     }
 

@@ -20,7 +20,7 @@ package struct AuditFinding: Hashable, Sendable {
         case repeated
         /// A record is in a partition that does not belong to its cluster.
         case misplaced
-        /// An accepted record cannot be read by this version.
+        /// An accepted record cannot be read by this version, or an export ends inside a record.
         case unreadable
         /// Deciding the input again gives another result.
         case decidedOtherwise

@@ -27,20 +27,21 @@ struct ExportedJournal {
     ///
     /// - Parameter files: paths, each with or without the number of its partition.
     static func open(_ files: [String], _ call: Invocation) async throws -> any EventLog {
-        let sources = try files.map { text throws(CommandError) in
-            try LineFile(ExportedJournal.path(text).path, of: .records)
-        }
+        let sources = try files.map(ExportFile.init)
         let name = sources.map(\.name).joined(separator: ", ")
         var journal = ExportedJournal(name)
-        let total = sources.reduce(Int64(0)) { $0 + ($1.length ?? 0) }
-        let progress = ProgressBar("reading the copy", total: total > 0 ? total : nil, call.context)
+        let total = ExportFile.length(of: sources)
+        let progress = ProgressBar("reading the copy", total: total, call.context)
         defer { progress.end() }
         var done: Int64 = 0
         for source in sources {
-            try await source.read { line, number in
+            let cut = try await source.read(progress, done: &done) { line, number in
                 try await journal.take(line, number, of: source.name)
-                done += Int64(line.count) + 1
-                progress.update(done)
+            }
+            if let cut, journal.header != nil {
+                throw CommandError(
+                    .failed, "\(source.cutOff(in: cut))",
+                    advice: "export it again, or delete that line to read the records before it")
             }
         }
         guard journal.header != nil else {
@@ -61,23 +62,13 @@ struct ExportedJournal {
         return journal.log
     }
 
-    /// Splits `2=FILE`, as in `muster verify`. The number is optional.
-    static func path(_ text: String) -> (partition: Int32?, path: String) {
-        let digits = text.prefix { ("0"..."9").contains($0) }
-        guard !digits.isEmpty, text.dropFirst(digits.count).first == "=",
-            let number = Int32(digits)
-        else { return (nil, text) }
-        return (number, String(text.dropFirst(digits.count + 1)))
-    }
-
     private init(_ name: String) {
         // Answers have the times of the decisions.
         log = MemoryLog(MemoryStore { .zero }, url: name)
     }
 
-    private mutating func take(_ line: [UInt8], _ number: Int, of file: String) async throws {
-        start = start ?? line.first { $0 > 0x20 }
-        let line = ExportedLine(line, json)
+    private mutating func take(_ line: ExportedLine, _ number: Int, of file: String) async throws {
+        start = start ?? line.value.first
         if JournalHeader.begins(line.value) { return try await begin(line.value, of: file) }
         guard let envelope = JournalEnvelope(of: line.value) else {
             if line.value.isEmpty { return }

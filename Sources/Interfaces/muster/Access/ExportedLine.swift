@@ -25,6 +25,12 @@ struct ExportedLine {
         }
     }
 
+    /// Whether the value is neither empty nor a whole JSON object or list.
+    func isFragment(_ json: JSONReader) -> Bool {
+        guard let first = value.first else { return false }
+        return !"{[".utf8.contains(first) || (try? json.read(value, .exact) { _ in }) == nil
+    }
+
     /// The advice for a file without records.
     ///
     /// - Parameter start: the first byte of the file that is not a space.

@@ -11,10 +11,7 @@ enum CopyAudit {
     static func view(
         _ call: Invocation, _ texts: [String], _ wanted: ExpectedHeads
     ) async throws -> AuditView {
-        let sources = try texts.map { text throws(CommandError) in
-            let source = ExportedJournal.path(text)
-            return (file: try LineFile(source.path, of: .records), given: source.partition)
-        }
+        let sources = try texts.map(ExportFile.init)
         let expected = try await wanted.resolved {
             throw CommandError.usage(
                 "a head for a copy needs the name of its cluster",
@@ -25,22 +22,18 @@ enum CopyAudit {
             found: AuditFindings(accepting: AuditFinding.Concession.all(in: call)))
         audit.isPartialByChoice = try AuditScope.cluster(call) != nil
         var partitions = CopiedPartitions()
-        let total = sources.reduce(Int64(0)) { $0 + ($1.file.length ?? 0) }
-        let progress = ProgressBar(
-            "verifying", total: total > 0 ? total : nil, call.context)
+        let progress = ProgressBar("verifying", total: ExportFile.length(of: sources), call.context)
         defer { progress.end() }
         var done: Int64 = 0
         var start: UInt8?
-        let json = JSONReader()
+        var cuts: [String] = []
         for source in sources {
-            partitions.begin(source.file.name, given: source.given)
-            try await source.file.read { text, number in
-                let line = ExportedLine(text, json)
+            partitions.begin(source.name, given: source.partition)
+            let cut = try await source.read(progress, done: &done) { line, number in
                 start = start ?? line.value.first
                 for line in try partitions.take(line, number) { audit.read(line) }
-                done += Int64(text.count + 1)
-                progress.update(done)
             }
+            if let cut { cuts.append(source.cutOff(in: cut)) }
             for line in try partitions.end() { audit.read(line) }
         }
         audit.partitions = partitions.found
@@ -48,9 +41,10 @@ enum CopyAudit {
         if partitions.areComplete { audit.partitions = nil }
         if audit.reader.header == nil, audit.findings.isEmpty {
             throw CommandError(
-                .notFound, "no line of \(sources[0].file.name) is a journal record",
+                .notFound, "no line of \(sources[0].name) is a journal record",
                 advice: ExportedLine.advice(start))
         }
+        for cut in cuts { audit.find(AuditFinding(.unreadable, nil, nil, nil, cut)) }
         audit.finish()
         let scope = AuditScope(source: .export, expectations: expected)
         return try AuditView(audit, scope, call) { [partitions] position in

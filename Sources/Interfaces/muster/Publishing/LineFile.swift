@@ -53,6 +53,13 @@ final class LineFile: Sendable {
 
     /// Passes the lines to `body` in order, with their numbers from 1.
     func read(_ body: (_ line: [UInt8], _ number: Int) async throws -> Void) async throws {
+        if let (line, number) = try await readEndedLines(body) { try await body(line, number) }
+    }
+
+    /// The same, except for a last line without a line end, which it returns.
+    func readEndedLines(
+        _ body: (_ line: [UInt8], _ number: Int) async throws -> Void
+    ) async throws -> (line: [UInt8], number: Int)? {
         var rest: [UInt8] = []
         var number = 0
         var text = SavedText()
@@ -71,6 +78,11 @@ final class LineFile: Sendable {
                 rest = []
                 start = end + 1
             }
+            if number == 0, chunk.dropLast().contains(UInt8(ascii: "\r")) {
+                throw CommandError(
+                    .failed, "the lines of \(name) end with a carriage return alone",
+                    advice: "save it with the line ends LF or CRLF")
+            }
             rest += chunk[start...]
             if rest.count > content.bytesMax {
                 let limit = content.bytesMax
@@ -79,7 +91,7 @@ final class LineFile: Sendable {
                     advice: content.advice)
             }
         }
-        if !rest.isEmpty { try await body(rest, number + 1) }
+        return rest.isEmpty ? nil : (rest, number + 1)
     }
 
     private static let chunkSize = 1 << 16
