@@ -19,6 +19,18 @@ import Testing
         #expect(isConcerned(.node(NodeID(unchecked: "n1"))))
     }
 
+    @Test mutating func `a listed node with unfit settings is named until they fit`() throws {
+        try scene.play([
+            "\(IncidentScene.threeVoters)", .quota(80, on: "n1", "n2", "n3"),
+            "policy joins=observe; up n4", .quota(7, on: "n4"), "policy joins=act; wait 10s",
+        ])
+        #expect(scene.text.contains("n4 is up, but cannot join"), "\(scene.text)")
+        #expect(scene.text.contains("its quota is 7, and the members need at least 80"))
+
+        try scene.play([.quota(80, on: "n4"), "wait 1s"])
+        #expect(!scene.text.contains("cannot join"), "\(scene.text)")
+    }
+
     @Test mutating func `a silent majority is an outage, but is not called lost`() throws {
         try scene.play(["\(IncidentScene.threeVoters)", "silence n2 n3; wait 40s"])
         let world = scene.world

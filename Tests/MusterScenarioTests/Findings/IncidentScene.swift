@@ -99,6 +99,14 @@ struct IncidentStep: ExpressibleByStringInterpolation {
         }
     }
 
+    /// The agents of the nodes report this quota.
+    static func quota(_ bytes: UInt64, on nodes: String...) -> Self {
+        let setting = EngineSetting("quota", .limit(value: bytes, atLeast: nil))
+        return Self { scene in
+            for node in nodes { try scene.publish(as: node) { $0.settings = [setting] } }
+        }
+    }
+
     /// The server of the node stops, and its agent says so.
     static func stopServer(of node: String) -> Self {
         let problem = NodeProblem(

@@ -79,6 +79,7 @@ package struct NodeFindings {
             let isDoubted =
                 known.conflict != nil || state.needsRequestToRejoin(node) || !known.strays.isEmpty
                 || !known.overruledIn.isEmpty || state.refusalIfWrongData(of: node) != nil
+                || known.refused?.code == .unfit
             let lacksData = known.missesLastCopies || state.disk(of: known).needsRejoin
             let isWorkedOn = known.hold != nil || known.leaving || known.drained != nil
             return isDoubted || lacksData || isWorkedOn || !known.problems.isEmpty

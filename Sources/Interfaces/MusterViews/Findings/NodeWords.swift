@@ -117,6 +117,13 @@ struct NodeWords {
                     ]
                         + requests.map { $0.prefixed(by: "otherwise") },
                 detail: Self.rejoining)
+        case .unfitNewcomer(let refusal):
+            Wording(
+                "\(node) is up, but cannot join: \(refusal.sentence)",
+                [
+                    "correct the setting, and restart its agent",
+                    "if you do not need \(node), stop its agent",
+                ])
         case .removedByOthers:
             Wording(
                 "\(symptom.nodes.spaced) \(symptom.nodes.count == 1 ? "was" : "were") removed outside of Muster, and Muster accepts that",

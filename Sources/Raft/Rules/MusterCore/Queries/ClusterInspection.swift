@@ -62,6 +62,11 @@ package struct ClusterInspection {
         LearnerConditions(situation, id).refusalToAdd(node, beside: learners, without: voters)
     }
 
+    /// Rule 1.14: the refusal if the node's present settings do not fit those of the members.
+    package func refusalIfSettingsAreUnfit(_ nodeState: NodeState) -> Refusal? {
+        NewcomerFitness(situation).refusal(of: nodeState)
+    }
+
     /// Whether the member's server runs, but has no contact with the leader of the group.
     package func isCutOff(_ node: NodeID, in id: GroupID) -> Bool {
         let group = ObservedGroup(situation, id)

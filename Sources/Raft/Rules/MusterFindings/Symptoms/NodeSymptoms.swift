@@ -48,6 +48,8 @@ package enum NodeCondition: Sendable {
     case leadsUnrecordedGroups
     /// - Parameter isNeeded: whether a group has too few voters.
     case needsRequestToRejoin(Refusal, isNeeded: Bool)
+    /// Automation would add the node, but its settings do not fit.
+    case unfitNewcomer(Refusal)
     case removedByOthers
     /// It was removed, and has started with the data of this other cluster since.
     case hasLeftForOtherCluster(String)
@@ -87,7 +89,7 @@ struct NodeSymptoms {
                 symptomOfSilence(of: node) ?? symptomOfInstability(of: node),
                 symptomOfEmptyDisk(of: node),
                 symptomOfAgentOnOtherDisk(of: node), symptomOfRefusedRejoin(of: node),
-                symptomOfIdentityConflict(of: node),
+                symptomOfIdentityConflict(of: node), symptomOfUnfitSettings(of: node),
                 symptomOfWrongData(of: node) ?? symptomOfOtherCluster(on: node),
             ]
             return symptomsOfSeparateGroups(of: node) + possibleSymptoms.compactMap(\.self)
@@ -409,6 +411,17 @@ struct NodeSymptoms {
         let condition = NodeCondition.needsRequestToRejoin(refusal, isNeeded: areVotersMissing)
         return Symptom(.nodeOutside, of: node, condition, .notice)
             .advising(advice).blocking([], by: refusal)
+    }
+
+    /// Rule 1.14: the symptom of a node whose join was refused, as long as its settings do not fit.
+    private func symptomOfUnfitSettings(of nodeState: NodeState) -> Symptom? {
+        let node = nodeState.identity.node
+        guard nodeState.refused?.code == .unfit, examined.waitingNodes.contains(node),
+            let refusal = examined.inspection.refusalIfSettingsAreUnfit(nodeState)
+        else { return nil }
+        return Symptom(
+            .nodeOutside, of: node, .unfitNewcomer(refusal), .notice, since: nodeState.started
+        ).blocking([], by: refusal)
     }
 
     /// The members that were removed without Muster within the last day, and are not forgotten. Those that have gone within one
