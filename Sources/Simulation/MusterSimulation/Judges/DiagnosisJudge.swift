@@ -19,7 +19,7 @@ struct DiagnosisJudge {
         /// When an append of an agent last failed. Its report may reach the log later, and looks new then.
         var lastFailedAppend: Timestamp?
 
-        /// Called at each step of the groups.
+        /// Called at each step of the groups, and before a fault ends.
         mutating func note(_ world: World) {
             for (id, model) in world.groups {
                 let running = world.running(id)

@@ -101,6 +101,9 @@ extension World {
     }
 
     mutating func endFault(_ fault: WorldFault) {
+        tell("the fault \(fault.kind) of \(fault.victim) ends")
+        // An outage may begin and end between two steps of the groups.
+        noteTruthForDiagnosis()
         if let place = coverage.active.firstIndex(of: fault.kind) {
             coverage.active.remove(at: place)
         }

@@ -49,11 +49,16 @@ extension World {
         return nil
     }
 
-    /// Called at each step of the groups.
-    mutating func judgeDiagnosis() throws {
+    /// Remembers which groups lack a majority, and which servers run.
+    mutating func noteTruthForDiagnosis() {
         var memory = diagnosisMemory
         memory.note(self)
         diagnosisMemory = memory
+    }
+
+    /// Called at each step of the groups.
+    mutating func judgeDiagnosis() throws {
+        noteTruthForDiagnosis()
         guard state.policy != nil, step.isMultiple(of: 4) else { return }
         try demand(DiagnosisJudge(world: self, diagnosed: self).judgements, about: .diagnoses)
     }
