@@ -1,5 +1,5 @@
-import MusterList
-import MusterModel
+package import MusterList
+package import MusterModel
 
 // The values that a list and its description both have, in both directions.
 
@@ -32,7 +32,7 @@ extension ListPolicy {
 }
 
 extension Policy {
-    init(describing policy: ListPolicy) {
+    package init(describing policy: ListPolicy) {
         self.init()
         membership = .events
         join = Mode(sameAs: policy.join, otherwise: .observe)

@@ -1,4 +1,6 @@
 import MusterCommandLine
+import MusterJournal
+import MusterList
 import MusterModel
 import MusterRuntime
 import MusterViews
@@ -79,7 +81,9 @@ enum PolicyOptions {
 
     static func option(_ member: PolicyMember) -> CommandOption {
         let (name, meaning) = (name(member), "\(member.meaning)")
-        let initial = PolicyMembers.text(member.value(in: Policy()))
+        let ofList = PolicyMembers.text(member.value(in: Policy(describing: ListPolicy())))
+        let ofRaft = PolicyMembers.text(member.value(in: Policy()))
+        let initial = ofList == ofRaft ? ofList : "\(ofList) in a list, otherwise \(ofRaft)"
         let summary =
             meaning.prefix(1).lowercased() + meaning.dropFirst().dropLast()
             + " (initially \(initial))"
