@@ -606,6 +606,8 @@ class CopyTests(unittest.TestCase):
         def relies_on_the_third():
             answer = self.muster.run("permit", third.name, "--name", "test", "--already-down", "--reason", "crash", "--timeout", "5m", check=False)
             self.assertEqual(answer.returncode, REFUSED, answer.stdout + answer.stderr)
+            # The killed broker may have been the leader.
+            until("another broker leads", lambda: self.muster.groups()["orders"].get("leader") in (self.first.name, third.name))
             self.assertTrue(self.first.publish("orders", "confirmed by a crashed broker"))
         self.restarts_with_permit(second, meanwhile=relies_on_the_third)
         self.restarts_with_permit(third)
