@@ -161,7 +161,8 @@ package struct CopyRebuilding: RuleComponent {
     /// What members have last said about groups of which no server reports now. Silence completes no copy.
     private var lastReportsOfUnobservedGroups: [ProtectedGroups] {
         func reports(_ node: NodeID) -> Bool { nodes[node].map(isRunningAndNotLeaving) ?? false }
-        return nodes.values
+        // Asking for a node's health adds its evidence to the decision, so nodes without a report are skipped.
+        return nodes.values.filter { $0.inventory != nil }
             .filter {
                 stays($0) && !reports($0.identity.node) && cluster.isMember($0.identity.node)
             }
