@@ -602,12 +602,13 @@ class CopyTests(unittest.TestCase):
         until("the others need ordinary permits", lambda: f"`muster permit {second.name} --name repair --wait" in self.status())
         until("all groups work", lambda: "lost its majority" not in self.status())
         self.assertEqual(self.muster.run("permit", self.first.name, "--name", "test", check=False).returncode, REFUSED)
+        # A crashed broker votes. But if it is newly elected, RabbitMQ may refuse the messages of other brokers' clients.
+        self.first.evaluate("is_atom(ra:transfer_leadership({'%2F_orders', node()}, {'%2F_orders', node()}))")
+        until("the working broker leads", lambda: self.muster.groups()["orders"].get("leader") == self.first.name)
 
         def relies_on_the_third():
             answer = self.muster.run("permit", third.name, "--name", "test", "--already-down", "--reason", "crash", "--timeout", "5m", check=False)
             self.assertEqual(answer.returncode, REFUSED, answer.stdout + answer.stderr)
-            # The killed broker may have been the leader.
-            until("another broker leads", lambda: self.muster.groups()["orders"].get("leader") in (self.first.name, third.name))
             self.assertTrue(self.first.publish("orders", "confirmed by a crashed broker"))
         self.restarts_with_permit(second, meanwhile=relies_on_the_third)
         self.restarts_with_permit(third)

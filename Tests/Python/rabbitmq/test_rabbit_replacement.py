@@ -38,6 +38,17 @@ def refusal(muster, *words):
     return " ".join((answer.stdout + answer.stderr).split())
 
 
+def elect_leader_of_tracker(brokers):
+    """Brokers that are founded at the same moment can each leave the first election of their MQTT client tracker to the others."""
+    def has_leader(broker):
+        return broker.evaluate("element(1, ra:members({mqtt_node, node()})) == ok")
+    if not brokers[0].evaluate("is_pid(whereis(mqtt_node))"):
+        return
+    if not has_leader(brokers[0]):
+        brokers[0].evaluate("ra:trigger_election({mqtt_node, node()}) == ok")
+    until("the tracker has a leader", lambda: all(map(has_leader, brokers)))
+
+
 def fill(broker):
     broker.declare(["orders", "bills", "mails", "jobs"], size=None)
     broker.ask("exchanges/%2F/shards", {"type": "x-consistent-hash", "durable": True}, "PUT")
@@ -129,6 +140,7 @@ def test_a_replacement_needs_the_plugins_names_retained_messages_and_waits_for_s
     ports = {broker: enable(broker, NEEDED + UNUSED) for broker in cluster.brokers}
     with cluster, RabbitMuster() as muster:
         muster.environment["MUSTER_CLUSTER"] = "mq"
+        elect_leader_of_tracker(cluster.brokers)
         fill(first)
         for broker in cluster.brokers:
             muster.beside(broker)
