@@ -120,8 +120,11 @@ struct PastTests {
         }
     }
 
-    @Test(arguments: ["list", "json", "csv"])
-    func `an export that is cut off inside a record is not intact`(_ form: String) async throws {
+    /// An editor may have added a line end after the cut.
+    @Test(arguments: [("list", ""), ("json", ""), ("json", "\n"), ("json", "\r\n"), ("csv", "")])
+    func `an export that is cut off inside a record is not intact`(
+        _ form: String, _ lineEnd: String
+    ) async throws {
         try await Scene.withFacts { scene in
             try await scene.running { try await scene.muster("configure", "--cluster", "orders") }
             try export(scene, form, form == "list" ? "value" : "*")
@@ -129,7 +132,8 @@ struct PastTests {
             let lines = whole.split(separator: UInt8(ascii: "\n"))
             let longest = try #require(lines.max { $0.count < $1.count })
             for kept in [1, 30, longest.count / 2, longest.count - 4] {
-                try scene.write(whole[..<(longest.startIndex + kept)], to: "cut.txt")
+                let cut = whole[..<(longest.startIndex + kept)] + Data(lineEnd.utf8)
+                try scene.write(cut, to: "cut.txt")
                 let said = "cut.txt is cut off in the middle of a record, in line"
                 let verdict = try await scene.muster("verify", "--file", "cut.txt", "-o", "json")
                 #expect(

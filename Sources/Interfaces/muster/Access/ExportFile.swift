@@ -35,6 +35,7 @@ struct ExportFile {
     ///
     /// A journal may contain values that are no records, so a strange line proves no damage. But
     /// every tool ends its lines. If the last one has no end and no whole value, the file is cut off.
+    /// The same holds for a broken row in a file of JSON rows, whatever follows it.
     ///
     /// - Parameter done: counts the bytes that `progress` shows.
     /// - Returns: the number of the line that is cut off, which `body` does not get; nil if there is none.
@@ -43,16 +44,24 @@ struct ExportFile {
         _ body: (_ line: ExportedLine, _ number: Int) async throws -> Void
     ) async throws -> Int? {
         let json = JSONReader()
+        var hasRows = false
+        var cut: Int?
         let unended = try await file.readEndedLines { text, number in
-            try await body(ExportedLine(text, json), number)
+            let line = ExportedLine(text, json)
+            hasRows = hasRows || line.form == .row
+            if hasRows, line.form == .brokenRow {
+                cut = cut ?? number
+            } else {
+                try await body(line, number)
+            }
             done += Int64(text.count + 1)
             progress.update(done)
         }
-        guard let (text, number) = unended else { return nil }
+        guard let (text, number) = unended else { return cut }
         let line = ExportedLine(text, json)
-        if line.isFragment(json) { return number }
+        if line.isFragment(json) { return cut ?? number }
         try await body(line, number)
-        return nil
+        return cut
     }
 
     /// Says that a file is cut off in this line.

@@ -10,6 +10,15 @@ struct ExportedLine {
     let value: [UInt8]
     /// The number of the partition, if the tool exports it.
     let partition: Int32?
+    let form: Form
+
+    enum Form {
+        /// A row of JSON with a value.
+        case row
+        /// It begins like such a row, but is not JSON.
+        case brokenRow
+        case other
+    }
 
     init(_ line: [UInt8], _ json: JSONReader) {
         var text = line[...]
@@ -18,10 +27,12 @@ struct ExportedLine {
         while let first = text.first, first <= 0x20 { text.removeFirst() }
         if Self.isRecord(text) {
             self.init(value: Array(text))
-        } else if let found = Self.row(text, json) {
-            self = found
-        } else {
-            self.init(value: Self.column(of: text) ?? Array(text))
+            return
+        }
+        do {
+            self = try Self.row(text, json) ?? Self(value: Self.column(of: text) ?? Array(text))
+        } catch {
+            self.init(value: Array(text), form: .brokenRow)
         }
     }
 
@@ -42,9 +53,10 @@ struct ExportedLine {
             + "of the journal describes this"
     }
 
-    private init(value: [UInt8], partition: Int32? = nil) {
+    private init(value: [UInt8], partition: Int32? = nil, form: Form = .other) {
         self.value = value
         self.partition = partition
+        self.form = form
     }
 
     /// The last column of a row of CSV, if it is a record. That is always in quotes, and its own quotes are doubled.
@@ -62,25 +74,22 @@ struct ExportedLine {
     }
 
     /// A JSON row: kcat names the value `payload`, sqlite3 uses the name of the query.
-    private static func row(_ text: ArraySlice<UInt8>, _ json: JSONReader) -> ExportedLine? {
+    private static func row(_ text: ArraySlice<UInt8>, _ json: JSONReader) throws -> ExportedLine? {
         var text = text
         if text.first == UInt8(ascii: "[") { text.removeFirst() }
         while let last = text.last, last == UInt8(ascii: ",") || last == UInt8(ascii: "]") {
             text.removeLast()
         }
         guard text.first == UInt8(ascii: "{") else { return nil }
-        // Any other line is used as it is.
-        return try? json.read(Array(text), .exact) { root throws(JSONReadError) -> ExportedLine? in
+        return try json.read(Array(text), .exact) { root throws(JSONReadError) -> ExportedLine? in
             var object = try root.object()
-            guard let member = object.member("payload") ?? object.member("value") else {
-                return nil
-            }
-            let value = Array(try member.string().utf8)
+            let member = object.member("payload") ?? object.member("value")
+            guard let value = try? member?.string() else { return nil }
             // Without a valid number, the cluster of the record names the partition.
             let partition: Int64? = try? object.member("partition")?.integer()
             return ExportedLine(
-                value: value,
-                partition: partition.flatMap { $0 < 0 ? nil : Int32(exactly: $0) })
+                value: Array(value.utf8),
+                partition: partition.flatMap { $0 < 0 ? nil : Int32(exactly: $0) }, form: .row)
         }
     }
 }
