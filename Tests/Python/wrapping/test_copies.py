@@ -146,7 +146,7 @@ def test_redis_gets_its_data_from_a_member_and_keeps_it(web):
         folder: pathlib.Path = web.disk(node)
         wrapped = web.wrap(node, "--data", folder, "--copy", copy, port=port, check=f"redis-cli -e -p {port} ping",
                            program=("redis-server", "--bind", "127.0.0.1", "--port", port, "--dir", folder,
-                                    "--repl-diskless-sync-delay", "0"))
+                                    "--appendonly", "yes", "--repl-diskless-sync-delay", "0"))
         web.shows(node, ready=True, address=wrapped.address)
         return wrapped
 
@@ -156,6 +156,7 @@ def test_redis_gets_its_data_from_a_member_and_keeps_it(web):
     second = start("r2", ports[1])
     assert redis(ports[1], "get", "greeting") == "hello"
     redis(ports[1], "set", "later", "too")
-    assert (first.stop(), second.stop()) == (0, 0)
+    os.kill(second.child(), signal.SIGKILL)
+    assert (first.stop(), second.end()) == (0, 137)
     start("r2", ports[2])
     assert redis(ports[2], "get", "later") == "too"

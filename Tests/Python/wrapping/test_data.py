@@ -2,6 +2,7 @@
 import shutil
 
 import pytest
+from fixtures.patience import wait_for
 
 from wrapping.wrappers import COPY, data_in
 
@@ -107,6 +108,26 @@ def test_data_that_a_program_writes_only_at_its_end_is_missed_when_it_is_gone(we
     node.stop()
     (web.folder / "n1/dump").unlink()
     web.keep("n1").says("no member with the data")
+
+
+def test_a_founder_without_files_is_complete_only_until_another_member_has_some(web):
+    web.shows("n1", ready=True, address=(alone := web.keep("n1")).address)
+    alone.stop()
+    web.shows("n1", ready=True, address=(founder := web.keep("n1")).address)
+    second = web.keep("n2", copy='printf first >"$MUSTER_COPY_TO/a"')
+    web.shows("n2", ready=True)
+    wait_for("the founder knows", lambda: (web.folder / "n1/muster-copy").read_text() == "settled\n")
+    second.stop()
+    founder.stop()
+    assert len(founder.children()) == 1
+    assert all(record["synced"] for record in web.records("n1"))
+
+    returned = web.keep("n1")
+    returned.says("no member with the data")
+    assert not returned.children()
+    web.keep("n2")
+    web.shows("n1", ready=True, address=returned.address)
+    assert data_in(web.folder / "n1") == FIRST
 
 
 def test_files_that_are_put_into_a_waiting_member_are_its_own(web):

@@ -17,6 +17,9 @@ internal import MusterValues
 /// A folder of another node or cluster keeps those names until the list has accepted its data, or replaces it.
 /// So a typing error changes nothing.
 ///
+/// A founder may keep its data in memory only. Its empty folder counts as complete until another member has files.
+/// From then on, the next process finds it blank.
+///
 /// A node without a folder is a new disk in each process, so nothing late from an earlier process counts.
 struct NodeDisk {
     /// Nil if the node keeps no data.
@@ -27,6 +30,8 @@ struct NodeDisk {
     private var mark: DiskMark
     private var sighting: DataSighting?
     private var note: ListNote?
+    /// Whether this process has been complete without data, and has got none since.
+    private var isCompleteWhileEmpty = false
 
     init(of session: NodeSession) async throws {
         (folder, node, cluster) = (session.folder, session.name, session.cluster)
@@ -66,7 +71,7 @@ struct NodeDisk {
         var new = mark
         (new.store, new.start) = (.fresh(), .zero)
         try await folder?.replace(.node, with: SummedLine.encode(new))
-        (mark, sighting) = (new, nil)
+        (mark, sighting, isCompleteWhileEmpty) = (new, nil, false)
     }
 
     /// Durably counts a start.
@@ -79,18 +84,28 @@ struct NodeDisk {
 
     /// Do not call it during a copy.
     ///
-    /// - Parameter givenUp: the disk that the list would overwrite without asking; nil if there is none.
+    /// - Parameters:
+    ///   - givenUp: the disk that the list would overwrite without asking; nil if there is none.
+    ///   - isOtherSynced: whether another member has the data.
     /// - Returns: whether the disk is blank, or nil without a folder, and whether the folder is another one.
-    mutating func look(asking service: any ClusterService, givenUp: StoreID? = nil) async throws
+    mutating func look(
+        asking service: any ClusterService, givenUp: StoreID? = nil, isOtherSynced: Bool = false
+    ) async throws
         -> (isBlank: Bool?, wasDisplaced: Bool)
     {
         guard let folder else { return (nil, false) }
         let wasDisplaced = try await folder.lockAgainIfDisplaced()
         if wasDisplaced { try await load() }
         let marker = CopyMarker(folder: folder, store: store)
-        let (state, hasData) = (try await marker.read(), try await Self.hasData(service))
-        if state == .empty && hasData { try await marker.write(.settled) }
-        let isBlank = state.isBlank(hasData: hasData)
+        var state = try await marker.read()
+        let hasData = try await Self.hasData(service)
+        // A copy into a folder is never empty.
+        if state == .empty, hasData || hasDataInFolder && isOtherSynced {
+            state = .settled
+            try await marker.write(state)
+        }
+        isCompleteWhileEmpty = !hasData && (isCompleteWhileEmpty || state == .empty)
+        let isBlank = state.isBlank(hasData: hasData || isCompleteWhileEmpty)
 
         switch (sighting, isBlank) {
         case (let last?, true) where last.mark.store == store:
@@ -140,6 +155,7 @@ struct NodeDisk {
             if hasData || sighting == nil {
                 try await CopyMarker(folder: folder, store: store).write(
                     hasData ? .settled : .empty)
+                isCompleteWhileEmpty = !hasData
             }
         }
         try await folder.replace(.list, with: SummedLine.encode(new))
@@ -162,6 +178,7 @@ struct NodeDisk {
     /// If the files `muster-…` are gone, a node whose data lies elsewhere stays what it was.
     private mutating func load() async throws {
         guard let folder else { return }
+        isCompleteWhileEmpty = false
         note = try await folder.read(.list).flatMap { SummedLine.decode($0[...]) }
         guard var found = try await folder.mark() else {
             if hasDataInFolder { (mark, sighting) = (DiskMark(of: node, in: cluster), nil) }

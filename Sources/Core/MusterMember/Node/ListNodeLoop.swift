@@ -40,6 +40,7 @@ struct ListNodeLoop {
     private var (isListening, hasReadMembers) = (false, false)
     /// The newest record with the node's name. It may be about another process.
     private var listed: ListMemberRecord?
+    private var isOtherSynced = false
     /// Nil if a new start is due.
     private var start: NodeStart?
     /// The newest start that was announced, unless another process has taken its name.
@@ -101,6 +102,8 @@ struct ListNodeLoop {
         case .disconnected: (isListening, hasReadMembers) = (false, false)
         case .members(let own, let membership):
             (listed, hasReadMembers) = (own, true)
+            let name = session.name.text
+            isOtherSynced = membership.nodes.contains { $0.isSynced == true && $0.name != name }
             try await takeAnswer(in: membership)
         case .ordered(let id, let order):
             let isNew = start?.lastOrder.map { $0 < id } ?? true
@@ -157,7 +160,8 @@ struct ListNodeLoop {
         if disk.isBehind(listed) { try await disk.becomeNewDisk() }
         let awaitsCopy = listed.map { $0.memberSince != nil && !$0.isSynced } ?? false
         let found = try await disk.look(
-            asking: service, givenUp: awaitsCopy && !hasUnconfirmedCopy ? listed?.store : nil)
+            asking: service, givenUp: awaitsCopy && !hasUnconfirmedCopy ? listed?.store : nil,
+            isOtherSynced: isOtherSynced)
         isBlank = found.isBlank
         if let start, start.mark.store == disk.store, !found.wasDisplaced {
             // The list expects that a member or a node after its copy has got data.
