@@ -26,6 +26,18 @@ struct MembersTests {
         try await scene.prepare("forget", "n3", "--timeout", "10m")
     }
 
+    @Test func `the first member of a list without data is its founder`() async throws {
+        let story: @Sendable (Scene) async throws -> Void = { scene in
+            try await scene.publish(
+                ["n1", "n2"].map { Scene.lifecycle("nodeUp", $0, #","keepsData":false"#) })
+            try await scene.waitUntilDecided()
+        }
+        try await Scene.withList(story) { scene in
+            let causes = columns(try await scene.periods, "node", "cause")
+            #expect(causes == [["n1", "founder"], ["n2", "policy"]])
+        }
+    }
+
     @Test func `each period has its causes, requesters and reasons, also of a forgotten node`()
         async throws
     {

@@ -92,6 +92,8 @@ struct MembershipMemory {
         _ event: Event, by author: RequestAuthor?, _ state: AnyCluster, _ hints: inout Hints
     ) {
         switch event {
+        // Rule 10.1: the first member of a list sets a policy without a request.
+        case .cluster(.policyConfigured) where author == nil && state.list != nil: break
         case .cluster(.policyConfigured), .cluster(.forgotten):
             hints.nodes.formUnion(roles.keys)
             hints.nodes.formUnion(state.either({ $0.nodes.all.map(\.name) }, { $0.nodes.keys }))
@@ -159,7 +161,9 @@ struct MembershipMemory {
         case .memberAdded(let command):
             hints.nodes.insert(command.node)
             hints.done.append(command.node)
-            hints.fallback = Motive(author == nil ? .policy : .request, by: author)
+            let isFirst = command.version == MembershipVersion(1)
+            let unrequested: MemberTransition.Cause = isFirst ? .founder : .policy
+            hints.fallback = Motive(author == nil ? unrequested : .request, by: author)
             lastWords[command.node] = nil
         case .memberRemoved(let command, let why):
             hints.nodes.insert(command.node)
