@@ -40,4 +40,4 @@ def test_the_wide_benchmark_prints_figures(muster):
 @pytest.mark.step("benchmarks-managers", "kafka")
 def test_the_benchmark_of_managers_prints_figures(muster, kafka):
     output = succeed_in_python("benchmarks.manager_figures", muster, "--divide", 200)
-    assert len(re.findall(r"(?m)^\| .* \| \d", output)) == 14
+    assert len(re.findall(r"(?m)^\| .* \| \d", output)) == 16

@@ -85,9 +85,10 @@ def test_an_outage_is_no_silence_and_restarts_a_removal_delay(broker, outage):
         service.send("nodeUp", *living, "n4")
         service.wait("orders", "node/n4=member")
         with Ticker(0.5, lambda: service.send("heartbeat", *living)):
+            # Reading a busy topic to its end can take longer than the delay.
+            wait_for("the nodes are heard", lambda: {each["data"]["node"] for each in service.read("heartbeats") if "data" in each} == set(living))
             service.send("nodeDown", "n4")
             wait_for("the delay runs", lambda: any("removalDue" in view for view in service.read("members")))
-            wait_for("the nodes are heard", lambda: {each["data"]["node"] for each in service.read("heartbeats") if "data" in each} == set(living))
             end = outage(broker)
             wait_for("n4 is removed", lambda: service.published_members() == set(living))
             views = service.read("members")

@@ -153,7 +153,8 @@ def test_on_kafka_a_server_joins_and_leaves_and_starts_without_a_broker(kafka):
     web, prefix = Wrappers(), f"run-{uuid.uuid4().hex}"
     web.environment["MUSTER_LOG"] = f"kafka://{kafka}/{prefix}"
     with web, contextlib.closing(Consumer({"bootstrap.servers": kafka, "group.id": prefix})) as consumer:
-        consumer.assign([TopicPartition(f"{prefix}.members", number, 0) for number in range(4)])
+        topic = f"{prefix}.members"
+        consumer.assign([TopicPartition(topic, number, 0) for number in consumer.list_topics(topic, PATIENCE).topics[topic].partitions])
 
         def publishes(**fields: object) -> None:
             def is_next() -> bool:
