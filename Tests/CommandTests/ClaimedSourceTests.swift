@@ -33,7 +33,7 @@ struct ClaimedSourceTests {
             #expect(periods.map { $0["claimedSource"] } == (1...5).map { "/web\($0)" })
             #expect(
                 periods.map { $0["endClaimedSource"] } == [
-                    nil, "/probe", "/deploy", "/muster/cli/ann", nil,
+                    nil, "/probe", "/deploy", "/muster/cli", nil,
                 ])
             #expect(periods.map { $0["address"] } == (1...5).map { "h\($0):80" })
             #expect(periods.map { $0["version"] } == ["1", "2", "3", "4", "5"])

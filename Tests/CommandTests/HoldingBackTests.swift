@@ -112,7 +112,7 @@ struct HoldingBackTests {
         let paused = try story.decision("event automation is paused")
         #expect(
             paused.first
-                == "request lia requests: pause automation for LENGTH (requests/P/N); source /muster/cli/lia (claimed, not proved)"
+                == "request lia requests: pause automation for LENGTH (requests/P/N); source /muster/cli (claimed, not proved)"
         )
     }
 

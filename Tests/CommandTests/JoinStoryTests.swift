@@ -223,7 +223,7 @@ struct JoinStoryTests {
         let request = try story.decision("event the join of n4 starts")
         #expect(
             request.first
-                == "request lia requests: add n4 as voter (requests/P/N); source /muster/cli/lia (claimed, not proved)",
+                == "request lia requests: add n4 as voter (requests/P/N); source /muster/cli (claimed, not proved)",
             "\(request)")
         #expect(
             try story.decision("event n4 in g1: the change waits").suffix(2) == [

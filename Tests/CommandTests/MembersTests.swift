@@ -106,8 +106,7 @@ struct MembersTests {
             ] {
                 let text = await scene.muster.runInProcess(words).out
                 let unmarked = text.replacing("bob (claimed by ", with: "")
-                let withoutSource = unmarked.replacing("/muster/cli/bob", with: "")
-                #expect(unmarked != text && !withoutSource.contains("bob"), "\(text)")
+                #expect(unmarked != text && !unmarked.contains("bob"), "\(text)")
             }
             let changes = await scene.muster.runInProcess(["log", "--membership", "--node", "n3"])
             #expect(changes.lines.count == 3, "\(changes.out)")

@@ -213,7 +213,7 @@ struct RequestTests {
             let block = try Chapter(why).decision("event request ID was refused")
             #expect(
                 block.first
-                    == "request lia requests: remove n3 (requests/P/N); source /muster/cli/lia (claimed, not proved)",
+                    == "request lia requests: remove n3 (requests/P/N); source /muster/cli (claimed, not proved)",
                 "\(block)")
             #expect(block.contains("evidence n3 was last heard LENGTH before"), "\(block)")
             #expect(

@@ -178,7 +178,7 @@ package struct RequestRun: Sendable {
         let message = InputMessage(state.id, .request(request))
         var record = message.outgoing(
             EventOrigin(
-                id: request.id.text, source: "/muster/cli/\(request.principal.text)",
+                id: request.id.text, source: "/muster/cli",
                 time: Timestamp(milliseconds: requester.context.now()),
                 correlation: request.id.text))
         if let credential = requester.credential {
