@@ -57,7 +57,9 @@ class ListeningTests(AccessCase):
     def check_addresses(self, name: str, hosts: list[str], *before: str) -> None:
         """Starts a console on a name, and asks it at each address."""
         port = free_ports(1)[0]
-        process = subprocess.Popen([*before, MUSTER, "serve", "--listen", f"{name}:{port}"], env=self.world.environment,
+        # Only the name localhost is known to stay on this machine.
+        choice = [] if name == "localhost" else ["--allow-anonymous"]
+        process = subprocess.Popen([*before, MUSTER, "serve", "--listen", f"{name}:{port}", *choice], env=self.world.environment,
                                    stderr=subprocess.PIPE, text=True)
         try:
             assert process.stderr is not None

@@ -95,7 +95,10 @@ class RightsTests(ServedCase):
     def test_every_role_against_reading_every_topic(self) -> None:
         for topic in TOPICS:
             for operation in ("range", "offset", "held", "record", "fetch"):
-                self.check({"members": ROLES, "commands": {"node", *PERSONS}}.get(topic, PERSONS), "POST", f"/log/v1/{operation}", start_of(topic))
+                readers = {"members": ROLES, "commands": {"node", *PERSONS}}.get(topic, PERSONS)
+                # The end of this topic shows every client whether a manager runs.
+                allowed = ROLES if (topic, operation) == ("snapshots", "range") else readers
+                self.check(allowed, "POST", f"/log/v1/{operation}", start_of(topic))
 
     def test_every_role_against_writing_every_topic(self) -> None:
         opinion = {"node": "n1", "observer": "somebody", "reason": ""}
