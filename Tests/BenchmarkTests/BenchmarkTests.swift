@@ -73,13 +73,15 @@ import Testing
         }
     }
 
-    /// The names in the tables of the documentation, up to the figures of the web console.
+    /// The names in those tables of the documentation that `muster-benchmarks` prints.
     private static func documentedNames() throws -> [String] {
         let page = URL(filePath: #filePath).appending(path: "../../../docs/BENCHMARKS.md")
         let text = try String(contentsOf: page.standardized, encoding: .utf8)
-        let rows = text.split(separator: "\n").map { $0.components(separatedBy: " | ") }
-        return rows.filter { $0.count == 5 && ($0[4].hasPrefix("at ") || $0[4] == "– |") }
-            .map { String($0[0].dropFirst(2)) }
+        let tables = text.components(separatedBy: "\n\n").filter {
+            $0.hasPrefix("| figure | value | baseline | ratio | wanted |")
+        }
+        let rows = tables.flatMap { $0.split(separator: "\n").dropFirst(2) }
+        return rows.map { String($0.components(separatedBy: " | ")[0].dropFirst(2)) }
     }
 
     @Test func `each documented name selects its benchmark, and another name is an error`() throws {
