@@ -84,6 +84,7 @@ struct ExportedLine {
         return try json.read(Array(text), .exact) { root throws(JSONReadError) -> ExportedLine? in
             var object = try root.object()
             let member = object.member("payload") ?? object.member("value")
+            // A record without a value has null here.
             guard let value = try? member?.string() else { return nil }
             // Without a valid number, the cluster of the record names the partition.
             let partition: Int64? = try? object.member("partition")?.integer()
