@@ -26,7 +26,7 @@ struct MembersTests {
         try await scene.prepare("forget", "n3", "--timeout", "10m")
     }
 
-    @Test func `the first member of a list without data is its founder`() async throws {
+    @Test func `nobody has requested the first member of a list without data`() async throws {
         let story: @Sendable (Scene) async throws -> Void = { scene in
             try await scene.publish(
                 ["n1", "n2"].map { Scene.lifecycle("nodeUp", $0, #","keepsData":false"#) })
@@ -34,7 +34,7 @@ struct MembersTests {
         }
         try await Scene.withList(story) { scene in
             let causes = columns(try await scene.periods, "node", "cause")
-            #expect(causes == [["n1", "founder"], ["n2", "policy"]])
+            #expect(causes == [["n1", "policy"], ["n2", "policy"]])
         }
     }
 

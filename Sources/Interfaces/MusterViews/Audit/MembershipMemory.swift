@@ -161,9 +161,7 @@ struct MembershipMemory {
         case .memberAdded(let command):
             hints.nodes.insert(command.node)
             hints.done.append(command.node)
-            let isFirst = command.version == MembershipVersion(1)
-            let unrequested: MemberTransition.Cause = isFirst ? .founder : .policy
-            hints.fallback = Motive(author == nil ? unrequested : .request, by: author)
+            hints.fallback = Motive(author == nil ? .policy : .request, by: author)
             lastWords[command.node] = nil
         case .memberRemoved(let command, let why):
             hints.nodes.insert(command.node)
