@@ -127,8 +127,9 @@ def test_an_advertised_address_that_cannot_be_reached(broker, tenant):
 
 
 def test_a_query_shares_its_clients(tenant):
+    """One client reads the journal. A command that says whether inputs wait needs a second one, with another isolation level."""
     tenant.join("n1")
-    for command, clients in ("nodes", 1), ("status", 2):
+    for command, clients in ("clusters", 1), ("nodes", 2), ("status", 2):
         assert tenant.run(command, "-X", "debug=broker").stderr.count("librdkafka: INIT") == clients
 
 
