@@ -24,7 +24,7 @@ FOR_SWIFT = "binutils gcc git libc6-dev libcurl4 libedit2 libncurses6 libsqlite3
 class ImageTests(unittest.TestCase):
     @classmethod
     def buildah(cls, *words: object) -> str:
-        place = ["--root", cls.folder / "root", "--runroot", cls.folder / "run", "--storage-driver", "vfs"]
+        place = ["--root", cls.folder / "root", "--runroot", cls.folder / "run", "--storage-driver", "overlay"]
         done = subprocess.run(["buildah", *map(str, [*place, *words])], env={**os.environ, "BUILDAH_ISOLATION": "chroot"},
                               stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
         if done.returncode:
@@ -36,7 +36,7 @@ class ImageTests(unittest.TestCase):
         debian_root.require("buildah")
         digest = images.digest_of_sources()
         images.STAMP.unlink(missing_ok=True)
-        # Each layer is a complete copy, and the usual folder of the tests is in memory.
+        # The usual folder of the tests is in memory.
         cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="muster-image-", dir="/var/tmp")))
         lines = (ROOT / "docker/Dockerfile").read_text().splitlines()
         swift, debian = [f"docker.io/library/{line.split()[1]}" for line in lines if line.startswith("FROM ") and ":" in line]
