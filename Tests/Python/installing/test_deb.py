@@ -194,7 +194,7 @@ class Debian12Tests(TemporaryFolderTests):
 
         self.inside("install -d -o muster -g muster /var/lib/muster")
         self.inside("runuser -u muster -- muster dev --folder /var/lib/muster", seconds=600)
-        self.assertRegex(self.inside(f"runuser -u muster -- muster log --log {LOG}"), r"(?s)memberAdded +\S+ +n4 .*memberRemoved +\S+ +n1 ")
+        self.assertRegex(self.inside(f"runuser -u muster -- muster log --log {LOG}"), r"(?s) n4 is added .* n1 is removed because it stayed down")
         self.serve()
         libraries = self.inside("dpkg-query -W 'libsqlite3*' 'libmicrohttpd*' 'libgnutls*'")
         for release in versions.RELEASES:
