@@ -476,12 +476,15 @@ class LeftoverTests(Copies, unittest.TestCase):
         self.start_founder(holder)
         wait_for("NATS restores the stream", lambda: self.stored(holder, "deleted") == 1)
 
-        wait_for("the folder is gone or named", lambda: not folder.exists() or str(folder) in self.muster("status", code=None), every=1)
-        if not folder.exists():
-            self.skipTest("this release deletes the folder itself")
-        self.wait_for_status(holder.name, str(folder))
+        # Later releases delete the folder themselves, before or after the hooks have named it.
+        is_kept = self.ask(lambda client: client.info["version"]).startswith("2.9.")
+        if is_kept:
+            self.wait_for_status(holder.name, str(folder))
+        else:
+            wait_for("NATS deletes the folder again", lambda: not folder.exists())
+            wait_for("the status does not name it", lambda: str(folder) not in self.muster("status", code=None), every=1)
         wait_for("the status misses no copies of it", lambda: "APP/deleted" not in self.muster("status", code=None), every=1)
-        self.assertEqual(self.stored(holder, "deleted"), 1)
+        self.assertEqual(self.stored(holder, "deleted"), 1 if is_kept else 0)
         self.assertEqual(json.loads(self.run_hook(holder, "checkStop", MUSTER_STOP="restart").stdout), {"harms": []})
         other = next(node for node in self.founders if node is not holder)
         peer = json.loads((holder.data / "muster-state/member.json").read_text())["id"]
