@@ -26,8 +26,9 @@ class Machine:
 class Pod(threading.Thread):
     """Each pod has a network namespace with a new address."""
 
-    def __init__(self, api: ControlPlane, pod: dict, number: int, images: dict[str, pathlib.Path], machine: Machine):
+    def __init__(self, api: ControlPlane, pod: dict, number: int, images: dict[str, pathlib.Path], machine: Machine, write_names):
         super().__init__(daemon=True)
+        self.has_name, self.write_names = True, write_names
         self.machine, self.refreshed = machine, time.monotonic()
         self.api, self.object, self.spec, self.name = api, pod, pod["spec"], pod["metadata"]["name"]
         self.address, self.is_gone, self.reported = f"10.90.1.{number}", False, None
@@ -66,6 +67,10 @@ class Pod(threading.Thread):
             if self.is_gone or time.monotonic() > limit:
                 self.kill()
             time.sleep(0.1)
+        if not self.machine.is_dead:
+            # A connection to an address that nobody has waits for seconds. RabbitMQ 3.10 can hang if its peer returns meanwhile.
+            self.has_name = False
+            self.write_names()
         subprocess.run(["ip", "link", "delete", self.link], check=True)
         self.pause.kill()
         self.pause.wait()
@@ -104,6 +109,7 @@ class Kubelet(threading.Thread):
         super().__init__(daemon=True)
         self.api, self.images, self.pods, self.numbers, self.is_over = api, images, {}, itertools.count(1), threading.Event()
         self.machines = {f"w{number}": Machine() for number in range(6)}
+        self.names_lock = threading.Lock()
         (api.folder / "hosts").touch()
 
     def __enter__(self):
@@ -137,7 +143,7 @@ class Kubelet(threading.Thread):
                     self.pods.pop(name).join()
             for name in wanted.keys() - self.pods.keys():
                 if not (machine := self.machines[wanted[name]["spec"]["nodeName"]]).is_dead:
-                    self.pods[name] = Pod(self.api, wanted[name], next(self.numbers), self.images, machine)
+                    self.pods[name] = Pod(self.api, wanted[name], next(self.numbers), self.images, machine, self.write_names)
                     self.write_names()
                     self.pods[name].start()
 
@@ -156,9 +162,10 @@ class Kubelet(threading.Thread):
                     "capacity": {"storage": "100Gi"}, "accessModes": ["ReadWriteOnce"], "hostPath": {"path": "/unused"}, "claimRef": owner}})
 
     def write_names(self) -> None:
-        names = {pod.address: f"{pod.name}.{pod.spec['subdomain']}" for pod in self.pods.values()}
-        names |= {each["spec"]["clusterIP"]: each["metadata"]["name"] for each in self.api.get("services")["items"] if each["spec"]["clusterIP"] != "None"}
-        lines = [f"{address} {name}.default.svc.cluster.local {name}.default.svc {name}.default {name.split('.')[0]}" for address, name in names.items()]
-        # Pods have the file mounted, and never see it empty.
-        with open(self.api.folder / "hosts", "r+") as hosts:
-            hosts.write("\n".join(["127.0.0.1 localhost", *lines]).ljust(4096, "\n"))
+        with self.names_lock:
+            names = {pod.address: f"{pod.name}.{pod.spec['subdomain']}" for pod in list(self.pods.values()) if pod.has_name}
+            names |= {each["spec"]["clusterIP"]: each["metadata"]["name"] for each in self.api.get("services")["items"] if each["spec"]["clusterIP"] != "None"}
+            lines = [f"{address} {name}.default.svc.cluster.local {name}.default.svc {name}.default {name.split('.')[0]}" for address, name in names.items()]
+            # Pods have the file mounted, and never see it empty.
+            with open(self.api.folder / "hosts", "r+") as hosts:
+                hosts.write("\n".join(["127.0.0.1 localhost", *lines]).ljust(4096, "\n"))
