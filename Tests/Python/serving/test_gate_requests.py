@@ -1,4 +1,5 @@
 """Tests what the gate for Kubernetes asks of Muster and of the pods, with a mock of the API server on this machine."""
+import contextlib
 import http.server
 import json
 import socket
@@ -98,10 +99,17 @@ class GateRequestTests(unittest.TestCase):
                                 *options, port=console)
         self.addCleanup(gate.end)
         wait_for("the gate listens", self.listens)
+        wait_for("the gate has read the log", lambda: self.is_ready(console))
 
     def listens(self):
         with socket.socket() as client:
             return client.connect_ex(("127.0.0.1", self.webhook)) == 0
+
+    def is_ready(self, port):
+        trust = ssl.create_default_context(cafile=self.world.folder / "ca.crt")
+        with contextlib.suppress(OSError), urllib.request.urlopen(f"https://127.0.0.1:{port}/readyz", context=trust, timeout=PATIENCE):
+            return True
+        return False
 
     def review(self, pod, **more):
         """The answer of the gate to a dry run of the pod's deletion."""
