@@ -125,8 +125,6 @@ class AcceptanceTests(SlowLink, unittest.TestCase):
         self.spare("n4")
         # Followers may have been behind during the burst.
         self.wait_until_allowed("replace", "n1", "--with", "n4")
-        # The hooks share the slow link. On a busy machine, the two observations that show a new member take a minute.
-        self.muster("configure", "--start-limit", f"{PATIENCE}s")
         self.throttle()
         for old, new in (("n1", "n4"), ("n2", "n5"), ("n3", "n6")):
             successor = self.nodes.get(new) or self.spare(new)

@@ -118,6 +118,13 @@ extension Refusal {
         "\(node) made no progress in \(place) for \(length(limit))"
     }
 
+    package static let hasNotAddedItself = RefusalReason(
+        .catchUpTimeout, text: "start",
+        .init("6.15", "a server that votes at once has to join after its start", \Policy.startLimit)
+    ) { (place, node: NodeID, limit: Duration) in
+        "the server of \(node) has not added itself to \(place) within \(length(limit))"
+    }
+
     /// An ending without a cause. Earlier releases wrote it, and the fold keeps it for past proposals.
     package static let superseded = RefusalReason(.superseded) { (place, node: NodeID) in
         EndingCause.unrecorded.sentence(node, in: place)

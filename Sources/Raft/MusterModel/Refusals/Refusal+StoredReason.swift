@@ -21,6 +21,7 @@ extension Refusal {
         case .stray where text == "votes": Self.votesInStray
         case .stray where text == "works": Self.strayBesideLeader
         case .notSeeded where !text.isEmpty: Self.cannotStart
+        case .catchUpTimeout where text == "start": Self.hasNotAddedItself
         case .alreadyMember where text == "address": Self.addressTaken
         case .superseded where !text.isEmpty: Self.supersededBy
         case .superseded where !numbers.isEmpty: Self.ended

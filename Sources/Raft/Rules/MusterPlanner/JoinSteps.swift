@@ -91,14 +91,7 @@ struct JoinSteps: PlannerComponent {
 
     func verdictAddingMember() throws(RefusalError) -> Verdict {
         let capabilities = capabilities
-        // Rule 6.15: on this engine the started server adds itself to the group, so only wait for
-        // that.
-        if capabilities.votesOnStart {
-            guard situation.hasReached(step.since + policy.startLimit) else {
-                return waitForLeaderReport
-            }
-            return .act(eventsFailingStep(.catchUpTimeout(in: group, node, policy.startLimit)))
-        }
+        if capabilities.votesOnStart { return verdictWhileServerAddsItself }
         // A node that is down would occupy a learner slot without making progress.
         if nodes[node]?.agent == .down { throw RefusalError(.nodeDown(in: group, node)) }
         // Some engines promote learners automatically, which would bypass the quorum proof. On
@@ -116,6 +109,24 @@ struct JoinSteps: PlannerComponent {
             capabilities.needsDataCopyBeforeStart && newcomerData.lastLogIndex != nil
             && !newcomerData.canCatchUpFromLeaderLog
         return isTooOld ? verdictAfterLogCompaction() : addition
+    }
+
+    /// Rule 6.15: waits until the started server has added itself to the group.
+    ///
+    /// A failure stops the server, which would cost the group a vote if it has joined unnoticed. So
+    /// the start limit counts only with a later view in which every member is another known node.
+    private var verdictWhileServerAddsItself: Verdict {
+        let deadline = step.since + policy.startLimit
+        guard situation.hasReached(deadline) else { return waitForLeaderReport }
+        if let members = confirmedView(after: deadline)?.view.members,
+            members.allSatisfy({ nodes[$0.member.node] != nil })
+        {
+            return .act(eventsFailingStep(.hasNotAddedItself(in: group, node, policy.startLimit)))
+        }
+        guard situation.hasReached(step.since + policy.catchUpTimeout) else {
+            return waitForLeaderReport
+        }
+        return .act(eventsFailingStep(.catchUpTimeout(in: group, node, policy.catchUpTimeout)))
     }
 
     func verdictWhileCatchingUp() throws(RefusalError) -> Verdict {

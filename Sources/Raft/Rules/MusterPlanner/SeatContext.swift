@@ -58,6 +58,18 @@ extension PlannerComponent {
         max(observedGroup.reports.member(node)?.progressed ?? step.since, step.since)
     }
 
+    /// The leader's newest report, if a majority has confirmed it and it agrees with the journal.
+    ///
+    /// - Parameter moment: reports up to this time do not count; nil: a report of any age does.
+    func confirmedView(after moment: Timestamp?) -> GroupEvidence.Observation? {
+        guard let leaderReport = observedGroup.latestLeaderReport, leaderReport.view.confirmed,
+            leaderReport.term >= observedGroup.term,
+            observedGroup.refusalIfViewDiffersFromJournal == nil
+        else { return nil }
+        if let moment, leaderReport.heard.appended <= moment { return nil }
+        return leaderReport
+    }
+
     /// Begins another step in place of the current one.
     func verdictSwitchingToStep(_ name: Step.Name) -> Verdict {
         .act(NonEmptyEvents(.step(.started(node, group, name))))

@@ -31,7 +31,7 @@ struct StepEffect: PlannerComponent {
         case .done: return false
         case .learner, .promote, .demote, .transfer, .remove, .takeBack: break
         }
-        guard let leaderReport = confirmedView(since: issuedCommand) else { return false }
+        guard let leaderReport = confirmedView(after: issuedCommand?.issued) else { return false }
         let member = leaderReport.view.members.first { $0.member.node == node }?.member
         // The role is nil if the node is no member with this disk.
         let role = member?.isOn(store) ?? false ? member?.role : nil
@@ -84,15 +84,6 @@ struct StepEffect: PlannerComponent {
         if isTarget ?? (seat.want == .leader) { return leaderReport.leader.node == node }
         guard leaderReport.leader.node != node else { return false }
         return issuedCommand?.command.require.map { leaderReport.term > $0.term } ?? true
-    }
-
-    private func confirmedView(since issuedCommand: IssuedCommand?) -> GroupEvidence.Observation? {
-        guard let leaderReport = observedGroup.latestLeaderReport, leaderReport.view.confirmed,
-            leaderReport.term >= observedGroup.term,
-            observedGroup.refusalIfViewDiffersFromJournal == nil
-        else { return nil }
-        if let issuedCommand, leaderReport.heard.appended <= issuedCommand.issued { return nil }
-        return leaderReport
     }
 
     private var hasNewBlankDisk: Bool {
