@@ -1,9 +1,20 @@
 """Real nginx and HAProxy on loopback, with the followers of the guide. Neither repeats a request, which would hide a loss."""
+import shlex
 import socket
 
+from fixtures.built import ROOT
 from fixtures.patience import free_ports, wait_for
+from guides.transcript import Page
 
 from following.web import Web
+
+
+def options_of_guide(web: Web, proxy: str) -> list[str]:
+    """The options of `muster follow` for this proxy, with the files in the test's folder, and without the reload."""
+    line = Page(ROOT / "docs/guides/follow.md", proxy).block("sh").replace("\\\n", "")
+    line = line.replace(f"/etc/{proxy.lower()}", str(web.folder)).replace("haproxy -c", "/usr/sbin/haproxy -c")
+    words = shlex.split(line.removeprefix("muster follow"))
+    return words[:words.index("--then")]
 
 
 def wait_until_it_listens(port: int) -> int:
@@ -26,7 +37,7 @@ def start_nginx(web: Web) -> int:
             server {{ listen 127.0.0.1:{port}; location / {{ proxy_pass http://web; proxy_next_upstream off; }} }}
         }}""")
     nginx = f"/usr/sbin/nginx -e stderr -c {folder}/nginx.conf"
-    options = ["--each", "server {address};", "--to", folder / "web.inc"]
+    options = options_of_guide(web, "nginx")
     web.run("follow", "--once", *options)
     web.start("nginx", nginx.split())
     wait_until_it_listens(port)
@@ -49,8 +60,7 @@ def start_haproxy(web: Web) -> int:
             default_backend web
 """)
     haproxy = f"/usr/sbin/haproxy -f {folder}/haproxy.cfg"
-    options = ["--head", "backend web", "--each", "    server {node} {address}", "--to", f"{folder}/web.cfg",
-               "--validate", f'{haproxy} -c -q -f "$MUSTER_LIST_FILE"']
+    options = options_of_guide(web, "HAProxy")
     web.run("follow", "--once", *options)
     web.start("haproxy", [*haproxy.split(), "-f", folder / "web.cfg", "-W", "-db"])
     wait_until_it_listens(port)
