@@ -46,12 +46,15 @@ final class RabbitWriter: DemoWriter {
     }
 
     /// Declares a queue every few seconds, which the broker soon deletes.
+    ///
+    /// It begins after the first confirmed message. Before that, brokers may still be starting, and
+    /// a queue would get too few replicas.
     private func declareShortLived() async {
         let client = RabbitClient(limit: .seconds(5))
         var number = 0
         while !Task.isCancelled {
             number += 1
-            if let url = brokers().randomElement() {
+            if !writes.numbers.isEmpty, let url = brokers().randomElement() {
                 // The next one is declared even if this one fails.
                 try? await client.declare(
                     ["\(RabbitStory.shortLived)\(number)"], expiry: .seconds(4), at: url)
