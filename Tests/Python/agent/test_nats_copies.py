@@ -528,7 +528,10 @@ class CountTests(Copies, unittest.TestCase):
         self.wait_until_allowed("replace", "n3", "--with", "n3")
         self.muster("replace", "n3", "--with", "n3", "--timeout", "5m")
         self.settle("the replica is copied again")
-        self.assertIn(b"kept", (folder / "1.blk").read_bytes())
+        # A server that catches up from a snapshot does not begin with the block 1.
+        blocks = b"".join(block.read_bytes() for block in folder.glob("*.blk"))
+        self.assertIn(b"kept", blocks)
+        self.assertNotIn(b"never acknowledged", blocks)
         self.assert_nothing_is_lost()
 
     def test_zone_tags_that_keep_a_stream_at_two_of_three_are_named(self):
