@@ -33,9 +33,9 @@ struct SustainedBenchmark {
             brokers: brokers, program: program, count: count, partitions: 1
         ).decisions(by: 1)
         let events = (0..<count).map { SampleService($0).joined }
+        let plain = try await runC(reading: events, writing: run.written, of: run.prefix)
         return Figure(
-            Self.ofRaft, run.speed, "decisions/s",
-            baseline: try await speedOfC(reading: events, writing: run.written, of: run.prefix))
+            Self.ofRaft, run.speed, "decisions/s", baseline: Double(plain.count) / plain.seconds)
     }
 
     /// Nodes join one cluster one after the other, each with a copy.
@@ -59,21 +59,23 @@ struct SustainedBenchmark {
         let written = zip(starts, try await field.outputEnds()).map { $0..<$1 }
         let seconds = try await field.secondsToLastCommand(fromDecisions: [Int(starts[0].value)])
         await field.log.close()
+        let plain = try await runC(reading: events, writing: written, of: field.prefix)
+        // A record of a list holds many decisions, so both sides count the events.
         return Figure(
             Self.ofList, Double(events.count) / seconds, "decisions/s",
-            baseline: try await speedOfC(reading: events, writing: written, of: field.prefix),
-            wanted: .atLeast(0.3))
+            baseline: Double(events.count) / plain.seconds, wanted: .atLeast(0.3))
     }
 
     /// - Parameter written: the manager's records in each of `BareKafka.outputs` of the log `prefix`.
-    private func speedOfC(
+    /// - Returns: the seconds, and the number of records in the journal.
+    private func runC(
         reading events: [NewRecord], writing written: [Range<Offset>], of prefix: String
-    ) async throws -> Double {
+    ) async throws -> (seconds: Double, count: Int) {
         let field = try await KafkaField(brokers: brokers, "pipeline")
         try await field.log.appendAll(events.count) { [events[$0]] }
         let plain = try BareKafka(brokers: brokers).pipeline(
             written, from: prefix, to: field.prefix, events: events.count, window: 20_000)
         await field.log.close()
-        return Double(plain.count) / plain.seconds
+        return plain
     }
 }
