@@ -14,11 +14,12 @@ struct AssessmentTests {
         world.state.inspection(evidence: world.evidence, at: world.state.at)
     }
 
-    /// A minute passes, after which only these servers report.
+    /// Time passes, after which only these servers report.
     private mutating func hearOnly(
-        _ reports: (voter: Int, state: ServerState, leader: NodeID?)..., view: LeaderView? = nil
+        _ reports: (voter: Int, state: ServerState, leader: NodeID?)..., view: LeaderView? = nil,
+        after pause: Duration = .seconds(60)
     ) throws {
-        world.state.at = world.state.at + .seconds(60)
+        world.state.at = world.state.at + pause
         let heard = Evidence.Heard(
             position: Position(TopicPartition(.heartbeats, 0), Offset(1_000_000)),
             appended: world.state.at)
@@ -60,6 +61,17 @@ struct AssessmentTests {
         try hearOnly((0, state, follows ? silent : nil), (2, .stopped, nil))
         let health = inspection.health(of: group)
         #expect(health.condition == told && health.isInOutage == isOutage)
+    }
+
+    @Test mutating func `without contacts, a confirmed view outdates earlier stops`() throws {
+        var view = try #require(world.evidence.groups[group]?.view?.view)
+        view.missing[.contactAge] = true
+        for place in view.members.indices { view.members[place].contactAge = nil }
+        try hearOnly((1, .stopped, nil), (2, .stopped, nil))
+        try hearOnly((0, .leader, leader), view: view, after: .seconds(1))
+        #expect(inspection.health(of: group).condition == .unknown)
+        try hearOnly((1, .stopped, nil), (2, .stopped, nil), after: .seconds(1))
+        #expect(inspection.health(of: group).condition == .lost)
     }
 
     @Test mutating func `the reports of an earlier start do not count`() throws {

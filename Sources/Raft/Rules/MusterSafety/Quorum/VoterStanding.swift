@@ -61,7 +61,7 @@ extension ObservedGroup {
         // An agent repeats the stop, so a report that is older than a lease says nothing about now.
         let isRepeated = now - moment <= policy.lease
         let isStopKnown = isRepeated || nodes[voter]?.serverFailure?.isStopped == true
-        return !isStopKnown || hasLeaderReached(voter, after: moment)
+        return !isStopKnown || mayLeaderHaveReached(voter, after: moment)
             || wasSeenForPermit(voter, after: moment)
     }
 
@@ -70,10 +70,11 @@ extension ObservedGroup {
         return permits.watchedSince > moment
     }
 
-    private func hasLeaderReached(_ voter: NodeID, after moment: Timestamp) -> Bool {
-        guard let latest = latestLeaderReport, latest.view.confirmed,
-            let age = view(of: voter)?.contactAge
+    /// If the engine tells no contacts, any voter may be among those that have confirmed the leader.
+    private func mayLeaderHaveReached(_ voter: NodeID, after moment: Timestamp) -> Bool {
+        guard let latest = latestLeaderReport, latest.view.confirmed, latest.heard.appended > moment
         else { return false }
-        return latest.heard.appended > moment && age <= policy.lease
+        return view(of: voter)?.contactAge.map { $0 <= policy.lease }
+            ?? missingEvidence[.contactAge]
     }
 }
